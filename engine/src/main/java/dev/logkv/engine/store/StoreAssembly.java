@@ -38,8 +38,10 @@ import dev.logkv.engine.tree.Headroom;
 import dev.logkv.engine.tree.LoadInstaller;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.Manifest;
+import dev.logkv.engine.write.ActiveMemtable;
 import dev.logkv.engine.write.ActiveSegment;
 import dev.logkv.engine.write.Appender;
+import dev.logkv.engine.write.DurableWrites;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.IndexRebuilder;
 import dev.logkv.engine.write.PagePrefaulter;
@@ -194,11 +196,14 @@ final class StoreAssembly {
         StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures);
         WriteLock writeLock = new WriteLock();
         Appender appender = new Appender(log, directory, health, scheduler, measures);
+        ActiveMemtable memtable =
+                new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer);
         ActiveSegment active =
                 new ActiveSegment(
                         writeLock,
                         log,
                         appender,
+                        memtable,
                         state,
                         health,
                         supply,
@@ -218,19 +223,29 @@ final class StoreAssembly {
                         log,
                         appender,
                         active,
+                        memtable,
                         state,
                         health,
-                        supply,
-                        rebuilder,
-                        reclaimer,
                         throttle,
                         spaceWait,
                         starvationGuard,
                         environment.clock(),
                         measures);
+        DurableWrites durableWrites =
+                new DurableWrites(
+                        writeLock,
+                        log,
+                        appender,
+                        active,
+                        memtable,
+                        state,
+                        health,
+                        throttle,
+                        environment.clock());
         GroupCommit groupCommit =
                 new GroupCommit(
                         writePath,
+                        durableWrites,
                         scheduler,
                         health,
                         spaceWait,

@@ -1,6 +1,7 @@
 package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.Segment;
@@ -39,6 +40,7 @@ public final class ActiveSegment {
     private final WriteLock lock;
     private final Log log;
     private final Appender appender;
+    private final ActiveMemtable memtable;
     private final ReadState state;
     private final Health health;
     private final SegmentSupply supply;
@@ -53,30 +55,11 @@ public final class ActiveSegment {
     private final Signal merges;
     private final Signal ahead;
 
-    /**
-     * Set before the log or the view changes, and cleared once the log, the memtable and the
-     * published sequence number agree again. A plain field, because it must work when no heap or
-     * stack is left to report an error: the next writer that finds it set reports the error.
-     */
-    boolean inDoubt;
-
-    /**
-     * Whether a stack overflow interrupted a buffered write. {@link #recoverFromOverflow} recovers
-     * from that.
-     */
-    boolean isBrokenOff;
-
-    /** Makes the log, the memtable and the published sequence number agree again. */
-    Runnable recoverFromOverflow = () -> {};
-
-    /** The memtable that indexes the active segment. */
-    Memtable memtable;
-
-    /** The segment offset at which the writer must next call {@link #look}. */
-    long lookAt;
+    /** The segment offset at which the next check is due. */
+    private long lookAt;
 
     /** Whether the memtable is full, so that the next record must go into a new segment. */
-    boolean isIndexFull;
+    private boolean isIndexFull;
 
     /** Whether the compaction task may be asleep, and must be woken at the next write. */
     private boolean isCompactionIdle;
@@ -94,7 +77,7 @@ public final class ActiveSegment {
     private volatile long rollStallNanosMax;
 
     /**
-     * Takes over the log's active segment and the view's active memtable.
+     * Takes over the log's active segment .
      *
      * @param lock the write lock
      * @param sync wakes the sync task at the first write after {@link #rest}
@@ -107,6 +90,7 @@ public final class ActiveSegment {
             WriteLock lock,
             Log log,
             Appender appender,
+            ActiveMemtable memtable,
             ReadState state,
             Health health,
             SegmentSupply supply,
@@ -123,6 +107,7 @@ public final class ActiveSegment {
         this.lock = lock;
         this.log = log;
         this.appender = appender;
+        this.memtable = memtable;
         this.state = state;
         this.health = health;
         this.supply = supply;
@@ -136,7 +121,6 @@ public final class ActiveSegment {
         this.flush = flush;
         this.merges = merges;
         this.ahead = ahead;
-        this.memtable = state.view().active();
         this.prepareAt = prepareAt(log.active());
         this.paceAt = log.active().usedBytes() + Throttle.PACE_BYTES;
         this.aheadAt = log.active().usedBytes() + PagePrefaulter.STEP_BYTES;
@@ -151,15 +135,34 @@ public final class ActiveSegment {
         return memoryBudget / MEMTABLES_IN_BUDGET;
     }
 
+    /** Returns whether the log's started record fits into the segment and its memtable. */
+    boolean hasRoom(long now) {
+        return log.hasRoom(now) && !isIndexFull;
+    }
+
     /**
-     * Runs the periodic segment check: requests the next segment when it is due, notes whether the
-     * memtable is full, and decides whether the writer must pass the throttle.
+     * Runs the periodic segment check if it is due. Call it after each write.
      *
-     * @param syncedWrites the number of synced writes so far
-     * @return the used fraction of the segment, from 0 to 1, if the writer must pass the throttle;
-     *     otherwise 0
+     * @return the argument for {@link #pace}: the used fraction of the segment, from 0 to 1, if the
+     *     writer must pass the throttle; otherwise 0
      */
-    double look(long syncedWrites) {
+    double checkIfDue() {
+        return log.active().usedBytes() >= lookAt ? check() : 0;
+    }
+
+    /** Throttles a writer that outpaces the background work. Call it without the write lock. */
+    void pace(double filled) {
+        if (filled > 0) {
+            throttle.pace(supply.lag(filled), log.appendedBytes());
+        }
+    }
+
+    /**
+     * Requests the next segment when it is due, notes whether the memtable is full, and decides
+     * whether the writer must pass the throttle.
+     */
+    private double check() {
+        long syncedWrites = appender.syncedWrites();
         Segment active = log.active();
         long used = active.usedBytes();
         if (isResting
@@ -177,13 +180,14 @@ public final class ActiveSegment {
         }
         if (used >= prepareAt) {
             prepareAt = Long.MAX_VALUE;
-            supply.expectEntries(memtable, used);
+            supply.expectEntries(memtable.get(), used);
             supply.prepareAhead(syncedWrites > syncedWritesBefore);
             syncedWritesBefore = syncedWrites;
             merges.send();
         }
         long parts = memory.debt() < 1 ? MEMTABLES_IN_BUDGET : SHARES_IN_BUDGET;
-        isIndexFull = memtable.memoryBytes() > memoryBudget / parts && memtable.entries() > 0;
+        isIndexFull =
+                memtable.get().memoryBytes() > memoryBudget / parts && memtable.get().entries() > 0;
         double filled = 0;
         if (used >= paceAt) {
             paceAt = used + Throttle.PACE_BYTES;
@@ -212,34 +216,6 @@ public final class ActiveSegment {
         }
     }
 
-    void checkWritable() {
-        health.checkOpen(); // first: a closed store must not attempt recovery
-        poisonIfInDoubt();
-        health.checkWritable();
-    }
-
-    /** Recovers from an interrupted write if possible; otherwise makes the store read-only. */
-    void poisonIfInDoubt() {
-        if (isBrokenOff) {
-            recoverFromOverflow.run();
-        }
-        if (inDoubt) {
-            health.poison(
-                    "an error interrupted a write after it reached the log and before it was indexed",
-                    null);
-        }
-    }
-
-    /** Replaces a failed memtable by a rebuilt one. */
-    void replaceIndex(Memtable rebuilt) {
-        Memtable failed = memtable;
-        try {
-            state.update(view -> view.replacing(failed, rebuilt));
-        } finally {
-            memtable = state.view().active(); // follow the view, even after a failure
-        }
-    }
-
     /**
      * Seals the active segment and its memtable for flushing, unless they are empty. Takes the
      * write lock.
@@ -249,8 +225,8 @@ public final class ActiveSegment {
     public long seal() {
         lock.lock();
         try {
-            checkWritable();
-            if (memtable.entries() > 0) {
+            memtable.checkWritable();
+            if (memtable.get().entries() > 0) {
                 roll(Purpose.FLUSH, clock.millis());
             }
             return log.active().header().number();
@@ -267,7 +243,7 @@ public final class ActiveSegment {
     public long sealAndShrink() {
         lock.lock();
         try {
-            checkWritable();
+            memtable.checkWritable();
             try {
                 roll(Purpose.REST, clock.millis());
             } catch (LogKVException.OutOfSpace e) {
@@ -301,7 +277,9 @@ public final class ActiveSegment {
             return Attempt.SOON;
         }
         try {
-            if ((memtable.entries() == 0 && !shrinks) || inDoubt || !health.takesWrites()) {
+            if ((memtable.get().entries() == 0 && !shrinks)
+                    || memtable.isInDoubt()
+                    || !health.takesWrites()) {
                 return Attempt.IMPOSSIBLE;
             }
             SegmentSupply.Sealing sealing =
@@ -338,7 +316,7 @@ public final class ActiveSegment {
 
     /** Returns whether an error has interrupted a write. Call it after the last write. */
     public boolean isInDoubt() {
-        return inDoubt;
+        return memtable.isInDoubt();
     }
 
     /**
@@ -393,8 +371,8 @@ public final class ActiveSegment {
     public boolean install(long sequence, Installation load) throws IOException {
         lock.lock();
         try {
-            checkWritable();
-            if (memtable.entries() > 0
+            memtable.checkWritable();
+            if (memtable.get().entries() > 0
                     || state.view().hasSealed()
                     || log.nextSequence() > sequence) {
                 return false;
@@ -402,10 +380,10 @@ public final class ActiveSegment {
             appender.force(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
             LogAnchor anchor = log.nextAfterLoad(sequence + 1);
-            Memtable index = index(next, anchor);
+            Memtable empty = newMemtable(next, anchor);
             load.install(anchor);
             try {
-                begin(next, index, anchor, clock.millis());
+                begin(next, empty, anchor, clock.millis());
             } catch (Throwable t) {
                 throw appender.poison(
                         "the log could not roll to a new segment after a bulk load", t);
@@ -418,13 +396,28 @@ public final class ActiveSegment {
     }
 
     /**
+     * Rolls to a segment that fits the log's started record.
+     *
+     * @param spaceKind the kind of operation that decides which reserve of the disk it may use
+     */
+    void rollFor(byte spaceKind, long now) {
+        roll(
+                switch (spaceKind) {
+                    case OperationKind.DELETE_RANGE -> Purpose.RANGE_DELETIONS;
+                    case OperationKind.DELETE -> Purpose.DELETIONS;
+                    default -> Purpose.WRITES;
+                },
+                now);
+    }
+
+    /**
      * Seals the active segment and continues the log in the next one.
      *
      * @param purpose why the log rolls; for a write, the new segment must fit the started record
      */
-    void roll(Purpose purpose, long now) {
+    private void roll(Purpose purpose, long now) {
         long began = System.nanoTime();
-        supply.expectEntries(memtable, log.active().usedBytes());
+        supply.expectEntries(memtable.get(), log.active().usedBytes());
         SegmentSupply.Ready next =
                 supply.take(
                         purpose == Purpose.FLUSH || purpose == Purpose.REST
@@ -440,39 +433,39 @@ public final class ActiveSegment {
 
     private void rollTo(SegmentSupply.Ready next, long now) {
         LogAnchor anchor = log.next();
-        begin(next, index(next, anchor), anchor, now);
+        begin(next, newMemtable(next, anchor), anchor, now);
     }
 
-    private Memtable index(SegmentSupply.Ready next, LogAnchor anchor) {
+    private Memtable newMemtable(SegmentSupply.Ready next, LogAnchor anchor) {
         return new Memtable(
                 next.memory(), next.segment().bytes(), anchor.firstSequence(), hashSeed, longFrom);
     }
 
-    private void begin(SegmentSupply.Ready next, Memtable index, LogAnchor anchor, long now) {
+    private void begin(SegmentSupply.Ready next, Memtable empty, LogAnchor anchor, long now) {
         long unpaced = paceAt - log.active().usedBytes();
         long unready = aheadAt - log.active().usedBytes();
-        inDoubt = true;
+        memtable.beginChange();
         Segment started;
         try {
             started = appender.roll(next.segment(), anchor, now);
         } catch (LogKVException.OutOfSpace e) {
-            inDoubt = false;
+            memtable.endChange();
             throw e;
         }
         supply.used();
         try {
-            state.update(view -> view.withActive(started, index));
+            state.update(view -> view.withActive(started, empty));
         } catch (Throwable t) {
-            index.close();
+            empty.close();
             throw appender.poison("the new log segment could not be published to readers", t);
         }
-        memtable = index;
+        memtable.set(empty);
         isIndexFull = false;
         prepareAt = prepareAt(started);
         paceAt = started.usedBytes() + Math.max(0, unpaced);
         aheadAt = started.usedBytes() + Math.max(0, unready);
         lookAt = 0;
-        inDoubt = false;
+        memtable.endChange();
         throttle.look();
         flush.send();
     }

@@ -48,6 +48,7 @@ public final class Appender {
     private final Scheduler scheduler;
     private final Measures measures;
     private final AtomicLong syncs = new AtomicLong();
+    private final AtomicLong syncedWrites = new AtomicLong();
 
     /** The end of the log before the current or most recent group; the rollback target. */
     private Log.End beforeGroup;
@@ -304,6 +305,16 @@ public final class Appender {
         if (mark(nowMillis)) {
             log.force();
         }
+    }
+
+    /** Counts writes that are about to be acknowledged as durable. */
+    void addSyncedWrites(int writes) {
+        syncedWrites.addAndGet(writes);
+    }
+
+    /** Returns how many writes were acknowledged as durable. */
+    long syncedWrites() {
+        return syncedWrites.get();
     }
 
     /** Returns the number of log fsyncs. */

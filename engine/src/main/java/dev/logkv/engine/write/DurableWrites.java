@@ -16,7 +16,7 @@ import java.util.List;
  * #writeAlone}), because on a fast disk the handoff to another thread and back is a large part of
  * the latency.
  */
-final class DurableWrites {
+public final class DurableWrites {
 
     /** Result of {@link #writeAlone} if writers are contending or stalled. Nothing was written. */
     static final long NOT_ALONE = -1;
@@ -24,26 +24,35 @@ final class DurableWrites {
     /** Result of {@link #writeAlone} if one synchronous write cannot do it. Nothing was written. */
     static final long NOT_POSSIBLE = -2;
 
-    private final WritePath path;
     private final WriteLock lock;
     private final Log log;
     private final Appender appender;
     private final ActiveSegment active;
+    private final ActiveMemtable memtable;
     private final ReadState state;
     private final Health health;
     private final Throttle throttle;
     private final InstantSource clock;
 
-    DurableWrites(WritePath path) {
-        this.path = path;
-        this.lock = path.lock;
-        this.log = path.log;
-        this.appender = path.appender;
-        this.active = path.active;
-        this.state = path.state;
-        this.health = path.health;
-        this.throttle = path.throttle;
-        this.clock = path.clock;
+    public DurableWrites(
+            WriteLock lock,
+            Log log,
+            Appender appender,
+            ActiveSegment active,
+            ActiveMemtable memtable,
+            ReadState state,
+            Health health,
+            Throttle throttle,
+            InstantSource clock) {
+        this.lock = lock;
+        this.log = log;
+        this.appender = appender;
+        this.active = active;
+        this.memtable = memtable;
+        this.state = state;
+        this.health = health;
+        this.throttle = throttle;
+        this.clock = clock;
     }
 
     /**
@@ -55,18 +64,18 @@ final class DurableWrites {
      */
     long writeAlone(Mutation mutation) {
         // Yield to queued threads: this thread could retake the lock faster than they wake up.
-        if (throttle.stopped != null || lock.hasQueuedThreads() || !lock.tryLock()) {
+        if (throttle.isStopped() || lock.hasQueuedThreads() || !lock.tryLock()) {
             return NOT_ALONE;
         }
         long last;
         double filled;
         try {
             last = appendAlone(mutation);
-            filled = last < 0 ? 0 : path.look();
+            filled = last < 0 ? 0 : active.checkIfDue();
         } finally {
             lock.unlock();
         }
-        path.pace(filled);
+        active.pace(filled);
         return last;
     }
 
@@ -74,29 +83,29 @@ final class DurableWrites {
         if (!log.mayTakeSynced()) {
             return NOT_POSSIBLE;
         }
-        path.checkWritable();
+        memtable.checkWritable();
         mutation.check();
         if (mutation.operations() == 0) {
             return NOT_POSSIBLE;
         }
         mutation.start(log);
         long now = clock.millis();
-        if (!log.hasRoom(now) || active.isIndexFull || !log.takesSynced()) {
+        if (!active.hasRoom(now) || !log.takesSynced()) {
             return NOT_POSSIBLE;
         }
-        active.inDoubt = true;
+        memtable.beginChange();
         long from;
         try {
             from = appender.appendAlone(mutation.operations(), now);
         } catch (LogKVException.OutOfSpace e) {
-            active.inDoubt = false;
+            memtable.endChange();
             throw e;
         }
-        path.index(from, log.active().usedBytes());
+        memtable.index(from, log.active().usedBytes());
         long last = log.nextSequence() - 1;
         state.publish(last);
-        active.inDoubt = false;
-        path.addSynced(1);
+        memtable.endChange();
+        appender.addSyncedWrites(1);
         return last;
     }
 
@@ -128,23 +137,23 @@ final class DurableWrites {
             if (group.size() == 1 && !health.isReadOnly()) {
                 appender.prepareAlone();
             }
-            filled = path.look();
+            filled = active.checkIfDue();
         } finally {
             lock.unlock();
         }
-        path.pace(filled);
+        active.pace(filled);
     }
 
     private void stage(PendingWrite write, StagedGroup staged) {
         Mutation mutation = write.mutation();
         if (staged.isEmpty()) {
-            path.checkWritable();
+            memtable.checkWritable();
         } else if (mutation instanceof Commit commit && commit.isOvertakenBy(staged)) {
             staged.addOvertaken(write);
             return;
         } else if (mutation.dependsOn(staged)) {
             finish(staged); // otherwise it would read stale data
-            path.checkWritable();
+            memtable.checkWritable();
         } else {
             health.checkWritable();
         }
@@ -155,16 +164,16 @@ final class DurableWrites {
         }
         mutation.start(log);
         long now = clock.millis();
-        if (!log.hasRoom(now) || active.isIndexFull) {
+        if (!active.hasRoom(now)) {
             finish(staged);
-            path.checkWritable();
-            active.roll(WritePath.purposeOf(mutation.spaceKind()), now);
+            memtable.checkWritable();
+            active.rollFor(mutation.spaceKind(), now);
         }
         if (staged.isEmpty()) {
             appender.startGroup();
         }
         staged.makeRoom();
-        active.inDoubt = true;
+        memtable.beginChange();
         try {
             long from = appender.stage(mutation.operations(), now);
             write.appended(from, log.active().usedBytes(), log.nextSequence() - 1);
@@ -177,7 +186,7 @@ final class DurableWrites {
 
     /** Fails all writes of a group that was rolled back. */
     private void takenBack(StagedGroup staged, LogKVException.OutOfSpace reason) {
-        active.inDoubt = false;
+        memtable.endChange();
         for (PendingWrite write : staged.writes()) {
             write.appended(0, 0, 0);
             write.fail(reason);
@@ -195,11 +204,11 @@ final class DurableWrites {
             appender.forceStaged();
             for (PendingWrite write : staged.writes()) {
                 if (!isIndexed(write.lastSequence())) {
-                    path.index(write.from(), write.to());
+                    memtable.index(write.from(), write.to());
                 }
             }
             state.publish(log.nextSequence() - 1);
-            active.inDoubt = false;
+            memtable.endChange();
         } catch (LogKVException.OutOfSpace e) {
             takenBack(staged, e);
             return;
@@ -209,7 +218,7 @@ final class DurableWrites {
             return;
         }
         // Count first, so that an acknowledged writer sees its write in the metrics.
-        path.addSynced(staged.writes().size());
+        appender.addSyncedWrites(staged.writes().size());
         staged.writes().forEach(PendingWrite::acknowledge);
         staged.end();
     }
@@ -231,7 +240,7 @@ final class DurableWrites {
 
     /** A rebuilt memtable already indexes the whole segment, including the rest of the group. */
     private boolean isIndexed(long sequence) {
-        Memtable memtable = active.memtable;
-        return sequence < memtable.firstSequence() + memtable.entries();
+        Memtable current = memtable.get();
+        return sequence < current.firstSequence() + current.entries();
     }
 }

@@ -85,6 +85,7 @@ public final class GroupCommit implements Task {
      */
     public GroupCommit(
             WritePath writePath,
+            DurableWrites durableWrites,
             Scheduler scheduler,
             Health health,
             SpaceWait spaceWait,
@@ -94,7 +95,7 @@ public final class GroupCommit implements Task {
             long intervalMillis,
             BooleanSupplier isLogHeld) {
         this.writePath = writePath;
-        this.durableWrites = new DurableWrites(writePath);
+        this.durableWrites = durableWrites;
         this.scheduler = scheduler;
         this.health = health;
         this.spaceWait = spaceWait;

@@ -29,8 +29,8 @@ public final class StarvationGuard {
     private final Scheduler scheduler;
     private final Measures measures;
 
-    /** The current turn, or null. Writers check this before calling {@link #giveWay}. */
-    volatile @Nullable Turn turn;
+    /** The current turn, or null. */
+    private volatile @Nullable Turn turn;
 
     public StarvationGuard(Scheduler scheduler, Measures measures) {
         this.scheduler = scheduler;
@@ -114,6 +114,11 @@ public final class StarvationGuard {
             }
             present.await();
         }
+    }
+
+    /** Returns whether a transaction has a turn. If not, {@link #giveWay} does nothing. */
+    boolean hasTurn() {
+        return turn != null;
     }
 
     /** Returns the turn of the calling thread, or null if it has none. */

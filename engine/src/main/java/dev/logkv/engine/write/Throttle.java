@@ -84,11 +84,8 @@ public final class Throttle {
     private volatile double debt;
     private volatile double spaceDebt;
 
-    /**
-     * Completes when the stall ends; null if there is none. Writers check this before {@link
-     * #enter}.
-     */
-    volatile @Nullable CompletableFuture<@Nullable Void> stopped;
+    /** Completes when the stall ends; null if there is none. */
+    private volatile @Nullable CompletableFuture<@Nullable Void> stopped;
 
     private final AtomicLong pausedNanos = new AtomicLong();
 
@@ -203,6 +200,11 @@ public final class Throttle {
         if (waiting != null) {
             waiting.completeExceptionally(reason);
         }
+    }
+
+    /** Returns whether writers are stalled. */
+    boolean isStopped() {
+        return stopped != null;
     }
 
     /**

@@ -2,21 +2,17 @@ package dev.logkv.engine.write;
 
 import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Stall;
-import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
-import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The entry point for writes. Under the store's write lock, a write is assigned sequence numbers,
@@ -34,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A failure before the append fails only that write. A failed log write or fsync poisons the log
  * and makes the store read-only, unless the disk was full and the write could be rolled back; see
  * {@link Appender}. After a failed memtable insert, the memtable is rebuilt from the log while the
- * writer waits.
+ * writer waits; see {@link ActiveMemtable}.
  */
 public final class WritePath {
 
@@ -44,38 +40,29 @@ public final class WritePath {
      */
     private static final int LOCK_LOOKS = Runtime.getRuntime().availableProcessors() > 1 ? 100 : 0;
 
-    final WriteLock lock;
-    final Log log;
-    final Appender appender;
-    final ActiveSegment active;
-    final ReadState state;
-    final Health health;
-    private final SegmentSupply supply;
-    private final IndexRebuilder rebuilder;
-    private final Reclaimer reclaimer;
-    final Throttle throttle;
+    private final WriteLock lock;
+    private final Log log;
+    private final Appender appender;
+    private final ActiveSegment active;
+    private final ActiveMemtable memtable;
+    private final ReadState state;
+    private final Health health;
+    private final Throttle throttle;
     private final SpaceWait spaceWait;
     private final StarvationGuard starvationGuard;
-    final InstantSource clock;
+    private final InstantSource clock;
     private final Measures measures;
     private final Meter puts;
-    private final AtomicLong syncedWrites = new AtomicLong();
 
-    /**
-     * Creates the write path of one store.
-     *
-     * @param lock the write lock
-     */
+    /** Creates the write path of one store. */
     public WritePath(
             WriteLock lock,
             Log log,
             Appender appender,
             ActiveSegment active,
+            ActiveMemtable memtable,
             ReadState state,
             Health health,
-            SegmentSupply supply,
-            IndexRebuilder rebuilder,
-            Reclaimer reclaimer,
             Throttle throttle,
             SpaceWait spaceWait,
             StarvationGuard starvationGuard,
@@ -85,18 +72,15 @@ public final class WritePath {
         this.log = log;
         this.appender = appender;
         this.active = active;
+        this.memtable = memtable;
         this.state = state;
         this.health = health;
-        this.supply = supply;
-        this.rebuilder = rebuilder;
-        this.reclaimer = reclaimer;
         this.throttle = throttle;
         this.spaceWait = spaceWait;
         this.starvationGuard = starvationGuard;
         this.clock = clock;
         this.measures = measures;
         this.puts = measures.puts();
-        active.recoverFromOverflow = this::recoverFromOverflow;
     }
 
     /** Appends one operation, buffered. Does not allocate. */
@@ -119,10 +103,10 @@ public final class WritePath {
     }
 
     private void append(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
-        if (throttle.stopped != null) {
+        if (throttle.isStopped()) {
             throttle.enter();
         }
-        if (starvationGuard.turn != null) {
+        if (starvationGuard.hasTurn()) {
             starvationGuard.giveWay(kind, bucket, key);
         }
         double filled;
@@ -130,10 +114,10 @@ public final class WritePath {
         try {
             takeTurn();
             try {
-                checkWritable();
+                memtable.checkWritable();
                 log.startOperation(kind, bucket, key, value, expiryMillis);
                 appendStarted(1, kind);
-                filled = look();
+                filled = active.checkIfDue();
             } finally {
                 lock.unlock();
             }
@@ -143,7 +127,7 @@ public final class WritePath {
             }
             throw e;
         }
-        pace(filled);
+        active.pace(filled);
     }
 
     /**
@@ -170,7 +154,7 @@ public final class WritePath {
     }
 
     private long append(Mutation mutation) {
-        if (throttle.stopped != null) {
+        if (throttle.isStopped()) {
             throttle.enter();
         }
         starvationGuard.giveWay(mutation);
@@ -180,14 +164,14 @@ public final class WritePath {
         try {
             takeTurn();
             try {
-                checkWritable();
+                memtable.checkWritable();
                 mutation.check();
                 if (mutation.operations() > 0) {
                     mutation.start(log);
                     appendStarted(mutation.operations(), mutation.spaceKind());
                 }
                 last = log.nextSequence() - 1;
-                filled = look();
+                filled = active.checkIfDue();
             } finally {
                 lock.unlock();
             }
@@ -197,7 +181,7 @@ public final class WritePath {
             }
             throw e;
         }
-        pace(filled);
+        active.pace(filled);
         return last;
     }
 
@@ -220,31 +204,11 @@ public final class WritePath {
         }
     }
 
-    /** Runs the periodic segment check if it is due, see {@link ActiveSegment#look}. */
-    double look() {
-        boolean isDue = log.active().usedBytes() >= active.lookAt;
-        return isDue ? active.look(syncedWrites.get()) : 0;
-    }
-
-    /** Throttles a writer that outpaces the background work. Call it without the write lock. */
-    void pace(double filled) {
-        if (filled > 0) {
-            throttle.pace(supply.lag(filled), log.appendedBytes());
-        }
-    }
-
-    void checkWritable() {
-        if (active.inDoubt) {
-            active.checkWritable();
-        }
-        health.checkWritable();
-    }
-
     /** Recovers from or reports an interrupted write now, instead of at the next write. */
     void settleDoubt() {
         lock.lock();
         try {
-            active.poisonIfInDoubt();
+            memtable.resolveDoubt();
         } finally {
             lock.unlock();
         }
@@ -252,76 +216,11 @@ public final class WritePath {
 
     private void appendStarted(int operations, byte spaceKind) {
         long now = clock.millis();
-        if (!log.hasRoom(now) || active.isIndexFull) {
+        if (!active.hasRoom(now)) {
             StackHeadroom.check();
-            active.roll(purposeOf(spaceKind), now);
+            active.rollFor(spaceKind, now);
         }
-        active.inDoubt = true;
-        try {
-            index(appendToLog(operations, now), log.active().usedBytes());
-            state.publish(log.nextSequence() - 1);
-        } catch (StackOverflowError e) {
-            active.isBrokenOff = true; // no method call: the stack is exhausted
-            throw e;
-        }
-        active.inDoubt = false;
-    }
-
-    private long appendToLog(int operations, long now) {
-        try {
-            return log.append(operations, now);
-        } catch (StackOverflowError e) {
-            throw e;
-        } catch (Throwable t) {
-            LogKVException refusal = appender.refused(t);
-            active.inDoubt = !(refusal instanceof LogKVException.OutOfSpace);
-            throw refusal;
-        }
-    }
-
-    /**
-     * Recovers from a stack overflow during a buffered write. The write takes effect if its record
-     * is complete in the log. The memtable is rebuilt, because it may contain only part of the
-     * record. Runs under the write lock, on any thread.
-     */
-    private void recoverFromOverflow() {
-        StackHeadroom.check(); // on overflow, the next writer recovers
-        if (active.isBrokenOff) {
-            active.isBrokenOff = false;
-            try {
-                log.rescanEnd();
-            } catch (IOException e) {
-                throw new LogKVException.Io(
-                        "cannot read the end of the log after an interrupted write: " + e, e);
-            }
-            Memtable broken = active.memtable;
-            active.replaceIndex(
-                    rebuilder.rebuild(log.active(), broken, new StackOverflowError("in a write")));
-            reclaimer.retire(broken);
-            state.publish(log.nextSequence() - 1);
-            active.inDoubt = false;
-        }
-    }
-
-    static Purpose purposeOf(byte spaceKind) {
-        return switch (spaceKind) {
-            case OperationKind.DELETE_RANGE -> Purpose.RANGE_DELETIONS;
-            case OperationKind.DELETE -> Purpose.DELETIONS;
-            default -> Purpose.WRITES;
-        };
-    }
-
-    /** Inserts the operations between two offsets of the active segment into the memtable. */
-    void index(long from, long to) {
-        Memtable memtable = active.memtable;
-        try {
-            memtable.index(from, to);
-        } catch (StackOverflowError e) {
-            throw e; // no stack is left for a rebuild
-        } catch (Throwable t) {
-            active.replaceIndex(rebuilder.rebuild(log.active(), memtable, t));
-            reclaimer.retire(memtable);
-        }
+        memtable.appendBuffered(operations, now);
     }
 
     /**
@@ -343,11 +242,11 @@ public final class WritePath {
     void leaveWitness() {
         lock.lock();
         try {
-            checkWritable();
+            memtable.checkWritable();
             if (log.lacksWitness()) {
-                active.inDoubt = true;
+                memtable.beginChange();
                 appender.mark(clock.millis());
-                active.inDoubt = false;
+                memtable.endChange();
             }
         } finally {
             lock.unlock();
@@ -378,11 +277,11 @@ public final class WritePath {
      * @throws IOException if an fsync fails, or an error has left the last write in doubt
      */
     public void endLog() throws IOException {
-        if (active.isBrokenOff) {
+        if (memtable.hasOverflowed()) {
             log.force(); // no mark: its sequence number is unknown; recovery finds the end
             return;
         }
-        if (active.inDoubt) {
+        if (memtable.isInDoubt()) {
             throw new IOException("the log was not synced: an error interrupted the last write");
         }
         appender.endLog(clock.millis());
@@ -400,7 +299,7 @@ public final class WritePath {
     public End end() {
         lock.lock();
         try {
-            checkWritable();
+            memtable.checkWritable();
             return new End(state.pin(), log.presentEnd());
         } finally {
             lock.unlock();
@@ -427,14 +326,9 @@ public final class WritePath {
         log.active().close();
     }
 
-    /** Counts writes that are about to be acknowledged as durable. */
-    void addSynced(int writes) {
-        syncedWrites.addAndGet(writes);
-    }
-
     /** Returns how many writes were acknowledged as durable. */
     public long syncedWrites() {
-        return syncedWrites.get();
+        return appender.syncedWrites();
     }
 
     /** Returns how many bytes were appended since the store was opened. */
