@@ -65,7 +65,7 @@ public record Options(
     private static final long FLOOR_BYTES_MAX = 96 << 20;
 
     /** The default {@code freeSpaceFloor} is the disk size divided by this. */
-    private static final int FLOOR_PART_OF_DEVICE = 32;
+    private static final int FLOOR_PART_OF_DISK = 32;
 
     /** Marks {@code freeSpaceFloor} as unset, which selects the default. */
     private static final long FLOOR_UNSET = Long.MIN_VALUE;
@@ -201,7 +201,7 @@ public record Options(
      */
     public long freeSpaceFloor(long deviceBytes) {
         return freeSpaceFloor == FLOOR_UNSET
-                ? Math.min(FLOOR_BYTES_MAX, deviceBytes / FLOOR_PART_OF_DEVICE)
+                ? Math.min(FLOOR_BYTES_MAX, deviceBytes / FLOOR_PART_OF_DISK)
                 : freeSpaceFloor;
     }
 

@@ -20,20 +20,20 @@ import org.jspecify.annotations.Nullable;
 /** The adapter for LogKV. Uses only the public API. */
 final class LogKVEngine implements Engine {
 
-    private static final long LOOK_NANOS = 20_000_000;
+    private static final long POLL_NANOS = 20_000_000;
 
     /** How long a store must stay idle to count as settled: one task may soon wake another. */
     static final Duration WATCH = Duration.ofMillis(1_500);
 
     private final LogKV db;
     private final Path directory;
-    private final long looksAtRest;
+    private final long idlePolls;
     private volatile boolean closed;
 
     LogKVEngine(LogKV db, Path directory, Duration watch) {
         this.db = db;
         this.directory = directory;
-        this.looksAtRest = Math.ceilDiv(watch.toNanos(), LOOK_NANOS);
+        this.idlePolls = Math.ceilDiv(watch.toNanos(), POLL_NANOS);
     }
 
     @Override
@@ -159,19 +159,19 @@ final class LogKVEngine implements Engine {
 
     @Override
     public double watchSeconds() {
-        return looksAtRest * LOOK_NANOS / 1e9;
+        return idlePolls * POLL_NANOS / 1e9;
     }
 
     @Override
     public void settle() {
-        int atRest = 0;
-        while (atRest < looksAtRest) {
+        int idle = 0;
+        while (idle < idlePolls) {
             Stats stats = db.stats();
             boolean working =
                     stats.tree().debt() > 0
                             || stats.tasks().stream().anyMatch(t -> t.state().equals("running"));
-            atRest = working ? 0 : atRest + 1;
-            LockSupport.parkNanos(LOOK_NANOS);
+            idle = working ? 0 : idle + 1;
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

@@ -84,7 +84,7 @@ final class ClusterRates extends ClusterPart {
                     for (Workload workload : WORKLOADS) {
                         for (Contender contender : contenders) {
                             var cell = new RateTable.Cell(depth, workload, contender.kind());
-                            takeTurn(load, contender, cell, round, servers, client);
+                            measureRound(load, contender, cell, round, servers, client);
                         }
                     }
                 }
@@ -96,7 +96,7 @@ final class ClusterRates extends ClusterPart {
     }
 
     /** Measures a cell once. Rounds below 1 are the warm-up. */
-    private void takeTurn(
+    private void measureRound(
             Load load,
             Contender contender,
             RateTable.Cell cell,

@@ -106,7 +106,7 @@ final class Rates extends ServerPart {
                     for (Server server : running) {
                         var cell = new RateTable.Cell(pipeline, workload, server.kind());
                         if (!table.hasFailed(cell)) {
-                            takeTurn(tool, server, cell, round, table);
+                            measureRound(tool, server, cell, round, table);
                         }
                     }
                 }
@@ -132,7 +132,7 @@ final class Rates extends ServerPart {
     }
 
     /** Measures a cell once. Rounds below 1 are the warm-up. */
-    private void takeTurn(
+    private void measureRound(
             RedisBenchmark tool, Server server, RateTable.Cell cell, int round, RateTable table)
             throws IOException, InterruptedException {
         String name =

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class MachinePauses implements AutoCloseable {
 
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private static final long PAUSE_NANOS = 10_000_000;
 
@@ -82,17 +82,17 @@ public final class MachinePauses implements AutoCloseable {
     /** Runs a watcher until standard input ends, then prints the start and end of each pause. */
     public static void main(String[] args) throws IOException {
         Queue<String> seen = new ConcurrentLinkedQueue<>();
-        Thread.ofPlatform().daemon().start(() -> look(seen));
+        Thread.ofPlatform().daemon().start(() -> poll(seen));
         while (System.in.read() >= 0) {
             // Only the end of the input matters.
         }
         seen.forEach(System.out::println);
     }
 
-    private static void look(Queue<String> seen) {
+    private static void poll(Queue<String> seen) {
         long last = System.nanoTime();
         while (true) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             long now = System.nanoTime();
             if (now - last >= PAUSE_NANOS) {
                 seen.add(last + " " + now);

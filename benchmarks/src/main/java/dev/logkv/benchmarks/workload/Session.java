@@ -191,7 +191,7 @@ public final class Session {
     }
 
     /** Leaves the store idle, so that it can reclaim space that it keeps for a while. */
-    void rest() {
+    void idle() {
         sleep(plan.restSeconds());
     }
 
@@ -222,7 +222,7 @@ public final class Session {
             return;
         }
         double seconds = settle(engine);
-        rest();
+        idle();
         Disk.sync(directory);
         double used = Disk.usedBytes(directory);
         Map<String, Double> figures = new HashMap<>(more);

@@ -44,7 +44,7 @@ final class SustainedOverwrite extends Family {
                                 });
             }
             double settle = session.settle(subject.engine());
-            session.rest();
+            session.idle();
             Disk.sync(session.directory());
             double written = ProcessFigures.now().writtenBytes() - writtenBefore;
             subject.read(Math.min(entries, 100_000), plan.seed() + 2, Meter.unlimited());

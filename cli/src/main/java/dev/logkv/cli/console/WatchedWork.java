@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchedWork {
 
     /** The polling interval, which matches the redraw interval of {@link ProgressBar}. */
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private WatchedWork() {}
 
@@ -21,22 +21,22 @@ public final class WatchedWork {
      * Waits for the work, and rethrows its exception.
      *
      * @param name the name of the thread
-     * @param look called periodically on the calling thread while the work runs
+     * @param poll called periodically on the calling thread while the work runs
      * @throws Interruption if the command was asked to stop; the work continues in the background
      */
-    public static void run(Streams streams, String name, Runnable work, Runnable look) {
+    public static void run(Streams streams, String name, Runnable work, Runnable poll) {
         streams.checkInterrupted();
         var task = new FutureTask<@Nullable Void>(work, null);
         Thread.ofPlatform().daemon().name(name).start(task);
         while (!isDone(task)) {
             streams.checkInterrupted();
-            look.run();
+            poll.run();
         }
     }
 
     private static boolean isDone(FutureTask<@Nullable Void> task) {
         try {
-            task.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

@@ -15,7 +15,7 @@ public final class StoreArguments extends StoreDirectory {
     /** The name of the option. The shell hides it, because its store is already open. */
     public static final String WAIT = "--wait";
 
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     @Option(
             names = WAIT,
@@ -65,7 +65,7 @@ public final class StoreArguments extends StoreDirectory {
 
     private static void pause(LogKVException.Locked locked) {
         try {
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw locked;

@@ -11,8 +11,8 @@ public final class CsvShapeFinder {
     private boolean hasColumns;
 
     /** Inspects a record, and returns false once further records cannot change the result. */
-    public boolean look(byte[] key, byte[] value) {
-        if (table != null && !table.look(key, value)) {
+    public boolean observe(byte[] key, byte[] value) {
+        if (table != null && !table.observe(key, value)) {
             hasColumns = table.isAtLine();
             table = null;
         }

@@ -32,7 +32,7 @@ final class TableFinder {
     }
 
     /** Inspects a record, and returns false once the records cannot form such a table. */
-    boolean look(byte[] key, byte[] value) {
+    boolean observe(byte[] key, byte[] value) {
         isAtLine = line.cut(value);
         if (!isAtLine || hasAbsenceAsText()) {
             return false;

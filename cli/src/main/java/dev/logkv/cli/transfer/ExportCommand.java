@@ -290,7 +290,7 @@ public final class ExportCommand implements Callable<Integer> {
                 snapshot,
                 source,
                 range,
-                cursor -> finder.look(cursor.key(), cursor.value()));
+                cursor -> finder.observe(cursor.key(), cursor.value()));
         CsvShape shape = finder.shape();
         if (shape instanceof CsvShape.Table table) {
             if (!spreadsheet) {

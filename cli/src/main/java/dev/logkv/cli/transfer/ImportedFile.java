@@ -36,7 +36,7 @@ record ImportedFile(InputFile name, CountedInput input, RecordFile content) impl
     static ImportedFile open(InputFile file, Streams streams, KeyRule key, ReadOptions options)
             throws IOException {
         var input = new CountedInput(file.open(streams));
-        try (InputStream again = lookThrough(file, streams, options)) {
+        try (InputStream again = prescan(file, streams, options)) {
             return new ImportedFile(
                     file, input, RecordFile.open(file.path(), input, again, key, options));
         } catch (BadRecordException e) {
@@ -54,7 +54,7 @@ record ImportedFile(InputFile name, CountedInput input, RecordFile content) impl
         }
     }
 
-    private static @Nullable InputStream lookThrough(
+    private static @Nullable InputStream prescan(
             InputFile file, Streams streams, ReadOptions options) throws IOException {
         return file.isReadableAgain() && options.encoding() == null ? file.open(streams) : null;
     }

@@ -41,7 +41,7 @@ public final class CsvFuzz {
             return;
         }
         CsvShapeFinder finder = new CsvShapeFinder();
-        read.forEach(pair -> finder.look(pair.key(), pair.value()));
+        read.forEach(pair -> finder.observe(pair.key(), pair.value()));
         CsvShape shape = finder.shape();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (CsvRecordWriter writer = new CsvRecordWriter(out, shape)) {

@@ -267,7 +267,7 @@ class RoundTripTest {
     private CsvShape shape() {
         var finder = new CsvShapeFinder();
         for (Map.Entry<String, String> entry : records.entrySet()) {
-            if (!finder.look(bytes(entry.getKey()), bytes(entry.getValue()))) {
+            if (!finder.observe(bytes(entry.getKey()), bytes(entry.getValue()))) {
                 break;
             }
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallerProgress implements ProgressListener {
 
     /** The reporting interval in milliseconds, short enough for a progress bar. */
-    private static final long TELL_MILLIS = 50;
+    private static final long PROGRESS_MILLIS = 50;
 
     private record Place(long bytesDone, long bytesTotal) {}
 
@@ -37,7 +37,7 @@ public final class CallerProgress implements ProgressListener {
     public <T> T await(Scheduler scheduler, String name, Callable<T> work) throws Exception {
         FutureTask<T> task = new FutureTask<>(work);
         Scheduler.Errand errand = scheduler.detach(name, task);
-        while (!errand.await(TELL_MILLIS)) {
+        while (!errand.await(PROGRESS_MILLIS)) {
             tell();
         }
         return switch (task.state()) {

@@ -75,12 +75,12 @@ final class Findings {
     }
 
     /** Returns whether a problem was found in a file. */
-    boolean isDamaged(String file) {
-        return isDamaged(file, 0, Long.MAX_VALUE);
+    boolean isCorrupt(String file) {
+        return isCorrupt(file, 0, Long.MAX_VALUE);
     }
 
     /** Returns whether a problem was found in a range of a file. */
-    boolean isDamaged(String file, long from, long to) {
+    boolean isCorrupt(String file, long from, long to) {
         return problems.keySet().stream()
                 .anyMatch(
                         place ->

@@ -75,7 +75,7 @@ final class LogCheck {
             if (refusal != null && isWithin(refusal, loss, end)) {
                 problems.add(withCount(refusal, loss.operations()));
                 isRefusalReported = true;
-            } else if (!findings.isDamaged(loss.file(), loss.offset(), end)) {
+            } else if (!findings.isCorrupt(loss.file(), loss.offset(), end)) {
                 problems.add(loss);
             }
         }
@@ -108,7 +108,7 @@ final class LogCheck {
     }
 
     private void tail(Loss torn) {
-        if (!findings.isDamaged(torn.file(), torn.offset(), Long.MAX_VALUE)) {
+        if (!findings.isCorrupt(torn.file(), torn.offset(), Long.MAX_VALUE)) {
             findings.note(
                     torn.file(),
                     "it ends with an incomplete write at offset %s, which is not corruption: %s"

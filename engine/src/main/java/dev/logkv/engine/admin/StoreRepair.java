@@ -149,10 +149,10 @@ final class StoreRepair {
             try (StoredLog log =
                             StoredLog.open(
                                     source, anchor == null ? logSegmentMax + 1 : anchor.number());
-                    LogIndexes indexes = new LogIndexes()) {
-                readLog(log, inventory.storeId(), anchor, indexes);
+                    LogMemtables memtables = new LogMemtables()) {
+                readLog(log, inventory.storeId(), anchor, memtables);
                 progress.examined(log.bytes());
-                for (Memtable memtable : indexes.memtables()) {
+                for (Memtable memtable : memtables.memtables()) {
                     add(
                             memtable.cursor(Long.MAX_VALUE),
                             0,
@@ -208,7 +208,7 @@ final class StoreRepair {
             logSegmentMax = Math.max(logSegmentMax, table.logSegmentMax());
             progress.examined(table.fileBytes());
             compressions.add(table.compression(found.number()));
-            if (!table.isVouchedFor()) {
+            if (!table.hasStoredChecksums()) {
                 report.doubt(
                         "the end of "
                                 + TableFiles.name(found.number())
@@ -228,21 +228,22 @@ final class StoreRepair {
      * Reads the log. If recovery would accept it, this reads the same records as recovery.
      * Otherwise it reads all intact records, even those after corruption.
      */
-    private void readLog(StoredLog log, UUID storeId, @Nullable LogAnchor known, LogIndexes indexes)
+    private void readLog(
+            StoredLog log, UUID storeId, @Nullable LogAnchor known, LogMemtables memtables)
             throws IOException {
         LogAnchor anchor = known != null ? known : log.anchor();
         if (anchor != null) {
             try {
-                Event.TailCut cut = log.inspect(storeId, anchor, indexes);
+                Event.TailCut cut = log.inspect(storeId, anchor, memtables);
                 if (cut != null) {
                     report.note(cut.file() + ": " + StoreVerifier.words(cut));
                 }
                 return;
             } catch (LogKVException.Corruption damaged) {
-                indexes.close(); // start over in salvage mode
+                memtables.close(); // start over in salvage mode
             }
         }
-        log.salvage(storeId, anchor, sequenceMax + 1, indexes, report::lost, report::lost);
+        log.salvage(storeId, anchor, sequenceMax + 1, memtables, report::lost, report::lost);
     }
 
     private void write(boolean isAsFound) throws IOException {

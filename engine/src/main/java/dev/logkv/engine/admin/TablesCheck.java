@@ -38,7 +38,7 @@ final class TablesCheck implements AutoCloseable {
     private @Nullable UUID storeId;
 
     /** The number of operations in the current table whose values are unreadable. */
-    private long valuesDamaged;
+    private long valuesCorrupt;
 
     TablesCheck(Directory directory, Findings findings) {
         this.directory = directory;
@@ -92,7 +92,7 @@ final class TablesCheck implements AutoCloseable {
             ValueSegment segment = values.segment(meta.id());
             segment.check(id, meta.fileBytes());
             LogKVException.Corruption problem = segment.inspect();
-            if (problem != null && !findings.isDamaged(segment.name())) {
+            if (problem != null && !findings.isCorrupt(segment.name())) {
                 findings.problem(problem);
             }
         } catch (LogKVException.Corruption problem) {
@@ -113,7 +113,7 @@ final class TablesCheck implements AutoCloseable {
                     || table.hashSeed() != manifest.hashSeed()) {
                 findings.problem(
                         name, 0, "it is not the table that the manifest lists with this number");
-            } else if (before != meta.cutEntries() && !findings.isDamaged(name)) {
+            } else if (before != meta.cutEntries() && !findings.isCorrupt(name)) {
                 findings.problem(
                         name,
                         0,
@@ -126,7 +126,7 @@ final class TablesCheck implements AutoCloseable {
             }
         }
         findings.read(1, size(TableFiles.name(meta.number())));
-        return !findings.isDamaged(name);
+        return !findings.isCorrupt(name);
     }
 
     /** Checks tables individually, without a manifest. */
@@ -154,12 +154,12 @@ final class TablesCheck implements AutoCloseable {
      * consumed.
      */
     private long inspect(Table table, TableMeta meta) {
-        valuesDamaged = 0;
+        valuesCorrupt = 0;
         try {
             Table.Entries read =
                     table.inspect(
                             meta.cutFrom(), this::checkValue, findings::problem, findings::reading);
-            findings.operations(read.after() - valuesDamaged);
+            findings.operations(read.after() - valuesCorrupt);
             findings.buckets().add(table);
             return read.before();
         } catch (InternalError e) {
@@ -175,7 +175,7 @@ final class TablesCheck implements AutoCloseable {
             BucketKey place = BucketKey.of(operation);
             findings.problem(
                     new Loss(problem.file(), problem.offset(), problem.problem(), 1, place, place));
-            valuesDamaged++;
+            valuesCorrupt++;
         }
     }
 

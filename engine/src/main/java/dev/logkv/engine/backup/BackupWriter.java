@@ -245,7 +245,7 @@ final class BackupWriter {
         String unfinished = RepositoryFiles.unfinishedName(backup.name());
         try (StoreFile file = repository.create(unfinished)) {
             file.write(0, MemorySegment.ofArray(BackupFormat.toBytes(backup)));
-            file.force();
+            file.fsync();
         } catch (Throwable failure) {
             Cleanup.after(failure, () -> repository.deleteIfPresent(unfinished));
             throw failure;

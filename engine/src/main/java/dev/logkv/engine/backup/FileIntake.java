@@ -105,7 +105,7 @@ final class FileIntake {
         CRC32C checksum = new CRC32C();
         try (StoreFile copy = repository.create(unfinished)) {
             copier.copy(file, 0, bytes, copy, checksum);
-            copy.force();
+            copy.fsync();
             try (Arena arena = repository.newArena()) {
                 check.run(copy.map(bytes, false, arena));
             } catch (InternalError e) {

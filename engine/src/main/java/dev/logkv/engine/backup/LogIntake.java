@@ -141,7 +141,7 @@ final class LogIntake {
                 file.write(0, MemorySegment.ofArray(bytes));
                 newBytes += bytes.length;
             }
-            file.force(); // even if an interrupted backup wrote it
+            file.fsync(); // even if an interrupted backup wrote it
         }
         return taken;
     }
@@ -239,7 +239,7 @@ final class LogIntake {
             throws IOException {
         try (StoreFile file = openOrCreate(stored.name())) {
             copier.copy(segment, from, bytes, file, checksum);
-            file.force();
+            file.fsync();
         }
         newBytes += Math.max(0, bytes - stored.bytes());
         StoredFile taken = learned(stored.name(), bytes, checksum);

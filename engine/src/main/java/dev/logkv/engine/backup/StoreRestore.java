@@ -226,7 +226,7 @@ final class StoreRestore {
                 copy.write(0, MemorySegment.ofArray(header.toBytes()));
             }
             copy.allocate(bytes, target.length());
-            copy.force();
+            copy.fsync();
         }
     }
 
@@ -234,7 +234,7 @@ final class StoreRestore {
         String name = RepositoryFiles.storeName(stored.name());
         try (StoreFile copy = directory.open(name)) {
             copy.write(end.usedBytes(), EndMark.of(header(copy), end));
-            copy.force();
+            copy.fsync();
         }
     }
 

@@ -192,10 +192,10 @@ public final class Envelope {
      * never produces one.
      */
     public static boolean isIntact(MemorySegment bytes) {
-        return MappedReads.settled(() -> hasWholeHeader(bytes));
+        return MappedReads.settled(() -> hasCompleteHeader(bytes));
     }
 
-    private static boolean hasWholeHeader(MemorySegment bytes) {
+    private static boolean hasCompleteHeader(MemorySegment bytes) {
         if (bytes.byteSize() < BYTES + Integer.BYTES || bytes.get(Layouts.U64, 0) != MAGIC) {
             return false;
         }

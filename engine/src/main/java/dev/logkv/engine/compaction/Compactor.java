@@ -232,9 +232,9 @@ public final class Compactor {
                 Table.open(tools.directory(), number, tools.settings().storeId(), arena, null)
                         .verify();
             }
-        } catch (LogKVException.Corruption damage) {
-            damage.addSuppressed(failure);
-            throw damage;
+        } catch (LogKVException.Corruption corruption) {
+            corruption.addSuppressed(failure);
+            throw corruption;
         } catch (IOException | RuntimeException | InternalError unreadable) {
             failure.addSuppressed(unreadable);
         }

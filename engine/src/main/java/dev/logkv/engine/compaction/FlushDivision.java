@@ -35,7 +35,7 @@ final class FlushDivision {
     private long shareBytes;
 
     /** The size at which to check next whether the current table ends. */
-    private long nextLookBytes;
+    private long nextCheckBytes;
 
     /** The first key of the current table, or null before the first operation. */
     private @Nullable BucketKey first;
@@ -69,12 +69,12 @@ final class FlushDivision {
         if (first == null) {
             first = BucketKey.of(next);
         }
-        if (bytes < nextLookBytes || !retention.startsKey(next)) {
+        if (bytes < nextCheckBytes || !retention.startsKey(next)) {
             return null;
         }
         BucketKey key = BucketKey.of(next);
         if (bytes < shareBytes && !isOnKeysOfOthers(first, key)) {
-            nextLookBytes = Math.min(shareBytes, bytes + partBytes);
+            nextCheckBytes = Math.min(shareBytes, bytes + partBytes);
             return null;
         }
         leftBytes = Math.max(0, leftBytes - bytes);
@@ -87,7 +87,7 @@ final class FlushDivision {
         // up, the remaining size is unknown.
         long share = leftBytes == 0 ? tableBytes : leftBytes / Math.ceilDiv(leftBytes, tableBytes);
         shareBytes = Math.max(share + share / 8, tableBytes / 2);
-        nextLookBytes = Math.min(shareBytes, partBytes);
+        nextCheckBytes = Math.min(shareBytes, partBytes);
         first = key;
     }
 

@@ -65,7 +65,7 @@ final class TableInput implements EntryCursor {
     public boolean next() {
         try {
             if (cursor == null) {
-                cursor = table.cursorForMerge(meta.cutFrom());
+                cursor = table.cursorForCompaction(meta.cutFrom());
             } else if (atOperation) {
                 countReference(cursor.operation());
             }
@@ -83,7 +83,7 @@ final class TableInput implements EntryCursor {
 
     private void countReference(Operation taken) {
         if (taken.isSeparated()) {
-            cut.add(ValuePointer.segment(taken.bytes(), taken.valueOffset()), taken.wholeBytes());
+            cut.add(ValuePointer.segment(taken.bytes(), taken.valueOffset()), taken.inlineBytes());
         }
     }
 

@@ -58,7 +58,7 @@ public final class TableRewriter {
 
     /** Returns whether any entry is dead. Reads up to the whole table. */
     public boolean hasDeadEntry() {
-        TableCursor cursor = table.cursorForMerge(meta.first());
+        TableCursor cursor = table.cursorForCompaction(meta.first());
         while (cursor.next() && context.progress().shouldContinue()) {
             if (isDead(cursor)) {
                 return true;

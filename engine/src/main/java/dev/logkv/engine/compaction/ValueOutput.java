@@ -105,7 +105,7 @@ public final class ValueOutput implements AutoCloseable {
             int checksum = ValuePointer.checksum(bytes, pointer);
             move(table, operation, sequence, segment.bytes(), offset, checksum);
         } else {
-            table.addWhole(operation, sequence, segment.bytes(), offset);
+            table.addInline(operation, sequence, segment.bytes(), offset);
         }
     }
 

@@ -173,7 +173,7 @@ public final class Checkpointer {
                                 made.add(stored.file(name));
                             },
                             stored::checkNotRecycled);
-            return checkpoint(target, end, copies, began, stored.forceNanos());
+            return checkpoint(target, end, copies, began, stored.fsyncNanos());
         }
     }
 
@@ -201,7 +201,7 @@ public final class Checkpointer {
                 copies.linkedBytes(),
                 copies.copiedBytes(),
                 Duration.ofNanos(System.nanoTime() - beganNanos),
-                Duration.ofNanos(syncNanos + copies.forceNanos()));
+                Duration.ofNanos(syncNanos + copies.fsyncNanos()));
     }
 
     /** Waits for a checkpoint in progress to end. Called after the store has been marked closed. */

@@ -26,11 +26,11 @@ final class FileCopies {
     private boolean canLink = true;
     private long linkedBytes;
     private long copiedBytes;
-    private long forceNanos;
+    private long fsyncNanos;
 
     /** An fsync of a file or directory. */
     @FunctionalInterface
-    interface Force {
+    interface Fsync {
         void run() throws IOException;
     }
 
@@ -91,7 +91,7 @@ final class FileCopies {
                 offset += count;
                 count = file.read(offset, piece);
             }
-            force(copy::force);
+            fsync(copy::fsync);
         }
     }
 
@@ -100,16 +100,16 @@ final class FileCopies {
         copiedBytes += bytes;
     }
 
-    /** Runs an fsync and adds its duration to {@link #forceNanos()}. */
-    void force(Force force) throws IOException {
+    /** Runs an fsync and adds its duration to {@link #fsyncNanos()}. */
+    void fsync(Fsync fsync) throws IOException {
         long began = System.nanoTime();
-        force.run();
-        forceNanos += System.nanoTime() - began;
+        fsync.run();
+        fsyncNanos += System.nanoTime() - began;
     }
 
     /** Returns the total time spent in fsync. */
-    long forceNanos() {
-        return forceNanos;
+    long fsyncNanos() {
+        return fsyncNanos;
     }
 
     long linkedBytes() {

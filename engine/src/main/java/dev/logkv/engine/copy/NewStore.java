@@ -130,13 +130,13 @@ final class NewStore {
         }
         try (StoreFile last = target.create(content.last().name())) {
             copies.copied(content.last().writeTo(last, content.end()));
-            copies.force(last::force);
+            copies.fsync(last::fsync);
         }
         check.run();
         LostFeeds.mark(
                 target, content.storeId(), LostFeeds.namesIn(source), content.end().millis());
-        copies.force(target::sync);
-        copies.force(() -> createManifest(content, branch));
+        copies.fsync(target::sync);
+        copies.fsync(() -> createManifest(content, branch));
     }
 
     private void createManifest(Content content, UUID branch) throws IOException {

@@ -60,7 +60,7 @@ public final class StoredState implements AutoCloseable {
     private final Map<String, StoreFile> files = new HashMap<>();
     private final List<LogPart> log = new ArrayList<>();
     private final List<LogPart> kept = new ArrayList<>();
-    private long forceNanos;
+    private long fsyncNanos;
 
     /** The error from syncing a log segment, or null. */
     private @Nullable IOException refusal;
@@ -124,7 +124,7 @@ public final class StoredState implements AutoCloseable {
                 LogFollower.open(directory, manifest.storeId(), anchor, nowMillis, LogSink.NONE)) {
             reach.check(follower.lastNumber());
             List<LogFollower.Part> parts = follower.parts();
-            for (LogFollower.Part part : force(parts) ? parts : durable(follower)) {
+            for (LogFollower.Part part : fsync(parts) ? parts : durable(follower)) {
                 log.add(
                         new LogPart(
                                 part.header(),
@@ -138,29 +138,29 @@ public final class StoredState implements AutoCloseable {
     }
 
     /** Syncs the parts, and returns whether that succeeded for all of them. */
-    private boolean force(List<LogFollower.Part> parts) throws IOException {
-        boolean isForced = true;
+    private boolean fsync(List<LogFollower.Part> parts) throws IOException {
+        boolean isSynced = true;
         long began = System.nanoTime();
         for (LogFollower.Part part : parts) {
             StoreFile file = add(SegmentFiles.name(part.header().number()));
             try {
-                force(file, part.usedBytes());
+                fsync(file, part.usedBytes());
             } catch (IOException e) {
                 refusal = e;
-                isForced = false;
+                isSynced = false;
             }
         }
-        forceNanos = System.nanoTime() - began;
-        return isForced;
+        fsyncNanos = System.nanoTime() - began;
+        return isSynced;
     }
 
-    private static void force(StoreFile file, long bytes) throws IOException {
-        if (file.forcesStores()) {
-            file.force();
+    private static void fsync(StoreFile file, long bytes) throws IOException {
+        if (file.fsyncCoversMappings()) {
+            file.fsync();
             return;
         }
         try (Arena arena = Arena.ofConfined()) {
-            file.force(file.map(Math.min(bytes, file.size()), false, arena));
+            file.fsync(file.map(Math.min(bytes, file.size()), false, arena));
         }
     }
 
@@ -251,8 +251,8 @@ public final class StoredState implements AutoCloseable {
     }
 
     /** Returns how long it took to make the log durable. */
-    public long forceNanos() {
-        return forceNanos;
+    public long fsyncNanos() {
+        return fsyncNanos;
     }
 
     /** Returns the store's directory, opened for reading. */

@@ -184,7 +184,7 @@ public final class Operation {
     }
 
     /** Returns the size that this operation has with its value inline. */
-    public long wholeBytes() {
+    public long inlineBytes() {
         byte whole = isSeparated() ? OperationKind.whole(kind) : kind;
         return (long) headBytes(whole) + keyBytes + valueBytes;
     }

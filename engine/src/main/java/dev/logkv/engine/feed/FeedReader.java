@@ -350,7 +350,7 @@ public final class FeedReader implements AutoCloseable {
         batches.passLoad();
         isInDoubt = true; // files were not checked during the load
         try {
-            LogFiles.of(directory).force(batches.position().segment());
+            LogFiles.of(directory).fsync(batches.position().segment());
             point = here();
         } catch (IOException e) {
             point = FeedPoint.at(batches.position()); // a read-only medium may refuse an fsync

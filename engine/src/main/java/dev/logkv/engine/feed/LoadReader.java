@@ -128,7 +128,7 @@ final class LoadReader implements AutoCloseable {
             if (bucket != null) {
                 changes.add(ChangeDecoder.put(bucket, operation, value));
             }
-            bytes += operation.wholeBytes();
+            bytes += operation.inlineBytes();
             hasMore = entries.next();
         }
         MappedReads.settle();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A flat directory of files. Creations, renames and deletions are durable after the next {@link
  * #sync}; before that they may become durable in any order. File contents are synced separately,
- * with {@link StoreFile#force}.
+ * with {@link StoreFile#fsync}.
  *
  * <p>Thread-safe, but for engine threads only: an interrupt would close the channel that the thread
  * is using.

@@ -41,9 +41,9 @@ final class DirectoryLock {
      * identity yet, finishes within a second even on a busy machine. Any other holder is named in
      * the file, and the first attempt fails immediately.
      */
-    private static final int LOOKS = 200;
+    private static final int ATTEMPTS = 200;
 
-    private static final long LOOK_NANOS = 5_000_000;
+    private static final long POLL_NANOS = 5_000_000;
 
     /**
      * How long a successful check stays valid for writes. A new holder has to open the store's
@@ -106,15 +106,15 @@ final class DirectoryLock {
     static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Place place = new Place(directory, real, Inode.of(real));
-        for (int look = 1; look <= LOOKS; look++) {
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             synchronized (HELD) {
-                DirectoryLock taken = attempt(place, look == LOOKS);
+                DirectoryLock taken = attempt(place, attempt == ATTEMPTS);
                 if (taken != null) {
                     HELD.put(taken.key, taken);
                     return taken;
                 }
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         throw place.refusal(null); // the holder was paused while locking, or contention is high
     }

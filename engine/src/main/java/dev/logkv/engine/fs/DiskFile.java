@@ -24,7 +24,7 @@ final class DiskFile implements StoreFile {
     /**
      * Whether this is Linux, where an fsync writes all dirty pages of a file, including those
      * written through mappings. Other systems do not guarantee that, and neither does {@link
-     * FileChannel#force}, which uses F_FULLFSYNC on macOS and FlushFileBuffers on Windows.
+     * FileChannel#fsync}, which uses F_FULLFSYNC on macOS and FlushFileBuffers on Windows.
      */
     static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
@@ -35,7 +35,7 @@ final class DiskFile implements StoreFile {
 
     private final String name;
     private final FileChannel channel;
-    private final boolean isMappingForced;
+    private final boolean isMappingSynced;
 
     /** Null for a file without a name. */
     private final @Nullable FileIdentity identity;
@@ -45,10 +45,10 @@ final class DiskFile implements StoreFile {
     }
 
     /**
-     * @param isMappingForced whether an fsync of the channel covers mmap writes
+     * @param isMappingSynced whether an fsync of the channel covers mmap writes
      */
-    DiskFile(String name, FileChannel channel, boolean isMappingForced) {
-        this(name, channel, isMappingForced, null);
+    DiskFile(String name, FileChannel channel, boolean isMappingSynced) {
+        this(name, channel, isMappingSynced, null);
     }
 
     DiskFile(FileIdentity identity, FileChannel channel) {
@@ -58,12 +58,12 @@ final class DiskFile implements StoreFile {
     private DiskFile(
             String name,
             FileChannel channel,
-            boolean isMappingForced,
+            boolean isMappingSynced,
             @Nullable FileIdentity identity) {
         this.identity = identity;
         this.name = name;
         this.channel = channel;
-        this.isMappingForced = isMappingForced;
+        this.isMappingSynced = isMappingSynced;
     }
 
     @Override
@@ -141,13 +141,13 @@ final class DiskFile implements StoreFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         channel.force(false);
     }
 
     @Override
-    public boolean forcesStores() {
-        return isMappingForced;
+    public boolean fsyncCoversMappings() {
+        return isMappingSynced;
     }
 
     /**
@@ -162,13 +162,13 @@ final class DiskFile implements StoreFile {
      * in one step. Its pages stay in the page cache and are mapped again on access.
      */
     @Override
-    public void force(MemorySegment stored) throws IOException {
-        if (!isMappingForced) {
-            forceMapping(stored);
+    public void fsync(MemorySegment stored) throws IOException {
+        if (!isMappingSynced) {
+            fsyncMapping(stored);
         } else if (stored.byteSize() >= UNLOAD_BYTES_MIN) {
             unload(stored);
         }
-        force();
+        fsync();
     }
 
     @Override
@@ -181,16 +181,16 @@ final class DiskFile implements StoreFile {
     }
 
     @Override
-    public void forceFirst(MemorySegment mapping, long bytes) throws IOException {
+    public void fsyncFirst(MemorySegment mapping, long bytes) throws IOException {
         MemorySegment first = mapping.asSlice(0, bytes);
-        if (isMappingForced) {
-            forceMapping(first);
+        if (isMappingSynced) {
+            fsyncMapping(first);
         } else {
-            force(first);
+            fsync(first);
         }
     }
 
-    private void forceMapping(MemorySegment stored) throws IOException {
+    private void fsyncMapping(MemorySegment stored) throws IOException {
         try {
             stored.force();
         } catch (UncheckedIOException e) {

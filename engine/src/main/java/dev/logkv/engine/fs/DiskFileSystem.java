@@ -195,9 +195,9 @@ public final class DiskFileSystem implements FileSystem {
 
     /** Makes the entry of a directory in its parent durable. */
     private static void syncLink(Path directory) throws IOException {
-        Path forced = keeperOfLink(directory.toRealPath(), Files::isReadable);
-        if (forced != null) {
-            sync(forced);
+        Path synced = keeperOfLink(directory.toRealPath(), Files::isReadable);
+        if (synced != null) {
+            sync(synced);
         }
     }
 

@@ -80,25 +80,25 @@ final class GuardedFile implements StoreFile {
     }
 
     @Override
-    public void force() throws IOException {
-        file.force();
+    public void fsync() throws IOException {
+        file.fsync();
         directory.checkHeld();
     }
 
     @Override
-    public boolean forcesStores() {
-        return file.forcesStores();
+    public boolean fsyncCoversMappings() {
+        return file.fsyncCoversMappings();
     }
 
     @Override
-    public void force(MemorySegment stored) throws IOException {
-        file.force(stored);
+    public void fsync(MemorySegment stored) throws IOException {
+        file.fsync(stored);
         directory.checkHeld();
     }
 
     @Override
-    public void forceFirst(MemorySegment mapping, long bytes) throws IOException {
-        file.forceFirst(mapping, bytes);
+    public void fsyncFirst(MemorySegment mapping, long bytes) throws IOException {
+        file.fsyncFirst(mapping, bytes);
         directory.checkHeld();
     }
 

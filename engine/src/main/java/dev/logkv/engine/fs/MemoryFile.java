@@ -88,22 +88,22 @@ final class MemoryFile implements StoreFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         file();
     }
 
     @Override
-    public void force(MemorySegment stored) throws IOException {
+    public void fsync(MemorySegment stored) throws IOException {
         file();
     }
 
     @Override
-    public boolean forcesStores() {
+    public boolean fsyncCoversMappings() {
         return true;
     }
 
     @Override
-    public void forceFirst(MemorySegment mapping, long bytes) throws IOException {
+    public void fsyncFirst(MemorySegment mapping, long bytes) throws IOException {
         file();
     }
 

@@ -38,7 +38,7 @@ public final class Residency {
      * Updates {@link #isScarce} for a total file size. Reads the memory limits, which takes about a
      * millisecond.
      */
-    public void look(long fileBytes) {
+    public void update(long fileBytes) {
         if (fileBytes == 0) {
             scarce = false;
             return;

@@ -45,10 +45,10 @@ public final class SalvageDirectory extends ReadOnlyDirectory {
 
     @Override
     public StoreFile open(String name) throws IOException {
-        return new SalvageFile(directory.open(name), isSearched.test(name), this::isDamaged);
+        return new SalvageFile(directory.open(name), isSearched.test(name), this::isCorrupt);
     }
 
-    private void isDamaged(String name, long offset, IOException reason) {
+    private void isCorrupt(String name, long offset, IOException reason) {
         synchronized (this) {
             if (!damaged.add(name)) {
                 return;

@@ -108,22 +108,22 @@ final class SalvageFile implements StoreFile {
     }
 
     @Override
-    public void force() {
+    public void fsync() {
         throw refusal();
     }
 
     @Override
-    public boolean forcesStores() {
-        return file.forcesStores();
+    public boolean fsyncCoversMappings() {
+        return file.fsyncCoversMappings();
     }
 
     @Override
-    public void force(MemorySegment stored) {
+    public void fsync(MemorySegment stored) {
         throw refusal();
     }
 
     @Override
-    public void forceFirst(MemorySegment mapping, long bytes) {
+    public void fsyncFirst(MemorySegment mapping, long bytes) {
         throw refusal();
     }
 

@@ -70,30 +70,30 @@ public interface StoreFile extends AutoCloseable {
 
     /**
      * Fsyncs the file's length and all earlier write calls, from any thread or process. Only some
-     * systems include mmap writes, see {@link #forcesStores}. After one failure nothing in the file
-     * can be relied on, even if a later call succeeds.
+     * systems include mmap writes, see {@link #fsyncCoversMappings}. After one failure nothing in
+     * the file can be relied on, even if a later call succeeds.
      */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     /**
-     * Returns whether {@link #force()} also makes mmap writes durable, including those of other
+     * Returns whether {@link #fsync()} also makes mmap writes durable, including those of other
      * processes.
      */
-    boolean forcesStores();
+    boolean fsyncCoversMappings();
 
     /**
-     * Like {@link #force()}, but also makes durable all mmap writes to the given part of a mapping
+     * Like {@link #fsync()}, but also makes durable all mmap writes to the given part of a mapping
      * of this file. Other threads may keep writing concurrently.
      *
      * @param stored must cover every part of the mapping that has changed since its last sync
      */
-    void force(MemorySegment stored) throws IOException;
+    void fsync(MemorySegment stored) throws IOException;
 
     /**
      * Makes the first bytes of a writable mapping of this file durable, rounded up to a page.
-     * Unlike {@link #force}, this need not write the rest, which may be large and obsolete.
+     * Unlike {@link #fsync}, this need not write the rest, which may be large and obsolete.
      */
-    void forceFirst(MemorySegment mapping, long bytes) throws IOException;
+    void fsyncFirst(MemorySegment mapping, long bytes) throws IOException;
 
     /**
      * Maps the first bytes of the file. The mapping lives as long as the arena, even if this file

@@ -41,7 +41,7 @@ final class LoadMerge implements AutoCloseable {
     private static final int PLACES = 16;
 
     /** The number of bytes between progress reports. */
-    private static final long TOLD_BYTES = 1 << 20;
+    private static final long PROGRESS_BYTES = 1 << 20;
 
     private final Arena arena;
     private final List<Table> tables = new ArrayList<>();
@@ -97,13 +97,13 @@ final class LoadMerge implements AutoCloseable {
         long bytes = 0;
         while (all.next()) {
             Operation operation = all.operation();
-            bytes += operation.wholeBytes();
+            bytes += operation.inlineBytes();
             if (isFirst || !operation.isOnKeyOf(last)) {
                 target.add(operation);
                 last.copyFrom(operation);
                 isFirst = false;
             }
-            if (bytes >= TOLD_BYTES) {
+            if (bytes >= PROGRESS_BYTES) {
                 progress.accept(bytes);
                 bytes = 0;
             }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MergeProgress implements LongConsumer {
 
-    private static final long TELL_MILLIS = 50;
+    private static final long PROGRESS_MILLIS = 50;
 
     private final ProgressListener listener;
     private final Health health;
@@ -65,7 +65,7 @@ final class MergeProgress implements LongConsumer {
     /** Waits until the merge is done. */
     void await(Scheduler scheduler, CompletableFuture<?> merge) {
         try {
-            while (!scheduler.await(merge, TELL_MILLIS)) {
+            while (!scheduler.await(merge, PROGRESS_MILLIS)) {
                 long bytes = doneBytes.get();
                 if (bytes > 0) {
                     listener.progress(Math.min(bytes, totalBytes), totalBytes);

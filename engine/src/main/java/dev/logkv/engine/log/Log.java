@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: records reach the file in sequence number order. Nothing is buffered while a record
  * is staged, so a process crash never leaves a hole.
  *
- * <p>Appends and rolls require the store's write lock. {@link #force} may be called by one engine
+ * <p>Appends and rolls require the store's write lock. {@link #fsync} may be called by one engine
  * thread at a time, with or without that lock.
  */
 public final class Log {
@@ -59,7 +59,7 @@ public final class Log {
     /** The staging buffer; null while nothing is staged. */
     private @Nullable MemorySegment stage;
 
-    private final Queue<Segment> sealedUnforced = new ConcurrentLinkedQueue<>();
+    private final Queue<Segment> sealedUnsynced = new ConcurrentLinkedQueue<>();
 
     private volatile Segment active;
     private volatile long durablePosition;
@@ -102,7 +102,7 @@ public final class Log {
      * be staged.
      */
     private static long stageBytes(long segmentBytes) {
-        return Math.clamp(segmentBytes, RecordEncoder.WHOLE_BYTES_MAX, StageBuffers.BYTES);
+        return Math.clamp(segmentBytes, RecordEncoder.CHUNK_BYTES_MAX, StageBuffers.BYTES);
     }
 
     /** Starts a record with one operation. Call {@link #hasRoom} and {@link #append} next. */
@@ -189,7 +189,7 @@ public final class Log {
         }
         MemorySegment buffer = stage == null ? StageBuffers.take() : stage;
         stage = buffer;
-        if (buffer == null || !encoder.fitsWhole()) {
+        if (buffer == null || !encoder.fitsOneChunk()) {
             writeStaged();
             return append(operations, nowMillis);
         }
@@ -259,7 +259,7 @@ public final class Log {
         nextSequence = end.nextSequence();
         witnessedPosition = end.witnessedPosition();
         END_POSITION.setRelease(this, end.operationsPosition());
-        force();
+        fsync();
     }
 
     /** Writes the staged records to the file. Engine threads only. */
@@ -288,7 +288,7 @@ public final class Log {
     /**
      * Writes the staged record and makes it durable in one call. May be called on any thread.
      *
-     * @return false if there was no memory to stage the record; the caller must then {@link #force}
+     * @return false if there was no memory to stage the record; the caller must then {@link #fsync}
      */
     public boolean writeSynced() throws IOException {
         MemorySegment buffer = stage;
@@ -394,7 +394,7 @@ public final class Log {
                         blank.capacity());
         Segment started = Segment.start(blank, header);
         // Order matters: if force() sees the new segment, it must also find the sealed one.
-        sealedUnforced.add(sealed);
+        sealedUnsynced.add(sealed);
         active = started;
         nextSequence = next.firstSequence();
         END_POSITION.setRelease(this, started.endPosition());
@@ -406,19 +406,19 @@ public final class Log {
      * failure the log must not be written to again: the kernel reports a failed write-back only
      * once, and does not retry it.
      */
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         long target = (long) END_POSITION.getAcquire(this);
         Segment newest = active;
         List<Segment> older = new ArrayList<>();
-        for (Segment sealed : sealedUnforced) {
+        for (Segment sealed : sealedUnsynced) {
             if (sealed.header().number() < newest.header().number()) {
                 older.add(sealed);
             }
         }
         for (Segment sealed : older) {
-            forceSealed(sealed);
+            fsyncSealed(sealed);
         }
-        newest.force();
+        newest.fsync();
         isDurableTo(target);
     }
 
@@ -429,13 +429,13 @@ public final class Log {
 
     /**
      * Fsyncs a sealed segment unless it is already durable. A failure is as fatal as one of {@link
-     * #force}.
+     * #fsync}.
      */
-    public void forceSealed(Segment sealed) throws IOException {
-        synchronized (sealedUnforced) {
-            if (sealedUnforced.contains(sealed)) {
-                sealed.forceLast();
-                sealedUnforced.remove(sealed);
+    public void fsyncSealed(Segment sealed) throws IOException {
+        synchronized (sealedUnsynced) {
+            if (sealedUnsynced.contains(sealed)) {
+                sealed.fsyncLast();
+                sealedUnsynced.remove(sealed);
             }
         }
     }
@@ -445,8 +445,8 @@ public final class Log {
      * and may be closed when this returns. Waits for an fsync of it that is in progress.
      */
     public void release(Segment sealed) {
-        synchronized (sealedUnforced) {
-            sealedUnforced.remove(sealed);
+        synchronized (sealedUnsynced) {
+            sealedUnsynced.remove(sealed);
         }
     }
 

@@ -47,13 +47,13 @@ public interface LogFiles {
     }
 
     /** Fsyncs a segment that another process wrote. A deleted one is durable in tables. */
-    default void force(long number) throws IOException {
+    default void fsync(long number) throws IOException {
         try (StoreFile file = open(number)) {
-            if (file != null && file.forcesStores()) {
-                file.force();
+            if (file != null && file.fsyncCoversMappings()) {
+                file.fsync();
             } else if (file != null) {
                 try (Arena arena = newArena()) {
-                    file.force(file.map(file.size(), false, arena));
+                    file.fsync(file.map(file.size(), false, arena));
                 }
             }
         }

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 public final class RecordEncoder {
 
     /** The longest record that is encoded in a single chunk, in bytes. */
-    static final int WHOLE_BYTES_MAX = 128 << 10;
+    static final int CHUNK_BYTES_MAX = 128 << 10;
 
     private static final long OFFSET_STEP = 0x9E3779B97F4A7C15L;
     private static final long MIX = 0xD6E8FEB86659FD93L;
@@ -60,9 +60,9 @@ public final class RecordEncoder {
     }
 
     private void makeRoom(long payloadBytes) {
-        long needed = Math.min(RecordFormat.HEADER_BYTES + payloadBytes, WHOLE_BYTES_MAX);
+        long needed = Math.min(RecordFormat.HEADER_BYTES + payloadBytes, CHUNK_BYTES_MAX);
         if (needed > bytes.length) {
-            bytes = new byte[(int) Math.clamp(2L * bytes.length, needed, WHOLE_BYTES_MAX)];
+            bytes = new byte[(int) Math.clamp(2L * bytes.length, needed, CHUNK_BYTES_MAX)];
         }
     }
 
@@ -72,8 +72,8 @@ public final class RecordEncoder {
     }
 
     /** Returns whether the whole record fits the array, and so can be staged. */
-    boolean fitsWhole() {
-        return recordBytes() <= WHOLE_BYTES_MAX;
+    boolean fitsOneChunk() {
+        return recordBytes() <= CHUNK_BYTES_MAX;
     }
 
     /**

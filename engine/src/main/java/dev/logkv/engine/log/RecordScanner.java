@@ -245,7 +245,7 @@ public final class RecordScanner {
      * Returns whether there is an intact record anywhere after the point where the scan stopped.
      */
     public boolean isFollowed() throws IOException {
-        return nextWhole() < limit;
+        return nextIntact() < limit;
     }
 
     /**
@@ -263,7 +263,7 @@ public final class RecordScanner {
      * @return whether {@link #next} will find a record
      */
     public boolean resume() throws IOException {
-        long at = nextWhole();
+        long at = nextIntact();
         if (at == limit) {
             return false;
         }
@@ -272,7 +272,7 @@ public final class RecordScanner {
         return true;
     }
 
-    private long nextWhole() throws IOException {
+    private long nextIntact() throws IOException {
         long at = nextPlausible(end + 1);
         while (at < limit) {
             try {
@@ -343,7 +343,7 @@ public final class RecordScanner {
         }
         // Two small integers in user data look like a mark, and an array has millions of them.
         if (SegmentId.isOfLog(header.number()) && length > RecordFormat.HEADER_BYTES) {
-            lookForOtherUse(at, stored);
+            searchOtherUse(at, stored);
         }
         return false;
     }
@@ -353,7 +353,7 @@ public final class RecordScanner {
      * file. The search is bounded because user values can resemble any number of records that match
      * no segment.
      */
-    private void lookForOtherUse(long at, int stored) {
+    private void searchOtherUse(long at, int stored) {
         if (triesLeft == 0 || (otherUse > 0 && isOf(otherUse, at, stored))) {
             return;
         }

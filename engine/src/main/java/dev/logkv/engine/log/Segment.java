@@ -59,7 +59,7 @@ public final class Segment {
     private long lastTimeDelta;
 
     /** Whether a rollback left bytes after the end that could be mistaken for records. */
-    private boolean isSpoiled;
+    private boolean hasStrayBytes;
 
     /**
      * The output for {@link #writeSynced}. Opened under the write lock after this segment was
@@ -75,10 +75,10 @@ public final class Segment {
     private boolean isAllDurable;
 
     /** The used bytes at this object's last fsync. Guarded by this. */
-    private long forcedBytes;
+    private long syncedBytes;
 
     /** The first fsync failure. Guarded by this. */
-    private @Nullable Throwable forceFailure;
+    private @Nullable Throwable fsyncFailure;
 
     private Segment(
             SegmentHeader header,
@@ -206,7 +206,7 @@ public final class Segment {
      * incomplete {@link #rollBack}.
      */
     boolean hasRoom(long recordBytes, long sequence, long nowMillis) {
-        return !isSpoiled
+        return !hasStrayBytes
                 && usedBytes + recordBytes <= capacity()
                 && sequence - firstSequence <= RecordFormat.DELTA_MAX
                 && nowMillis - createdMillis <= RecordFormat.DELTA_MAX;
@@ -349,11 +349,11 @@ public final class Segment {
             if (at == end) {
                 checkCleared(left.get(Layouts.U32, RecordFormat.LENGTH));
             }
-            isSpoiled |= !Zeros.isZero(left, 0, count);
+            hasStrayBytes |= !Zeros.isZero(left, 0, count);
         }
-        file.force(bytes.asSlice(end, to - end)); // later fsyncs cover only the used bytes
+        file.fsync(bytes.asSlice(end, to - end)); // later fsyncs cover only the used bytes
         synchronized (this) {
-            forcedBytes = Math.min(forcedBytes, end); // a concurrent fsync may have seen more
+            syncedBytes = Math.min(syncedBytes, end); // a concurrent fsync may have seen more
         }
         lastChecksum = checksum;
         USED_BYTES.setRelease(this, end);
@@ -404,7 +404,7 @@ public final class Segment {
      * regardless of the log's durable position. Engine threads only.
      */
     public synchronized void openSynced(Directory directory) throws IOException {
-        if (forcedBytes > 0 && !isSyncedTried) {
+        if (syncedBytes > 0 && !isSyncedTried) {
             isSyncedTried = true;
             synced = directory.openSynced(name());
         }
@@ -422,7 +422,7 @@ public final class Segment {
     }
 
     /**
-     * Combines {@link #write} and {@link #force}, for a segment whose earlier records are all
+     * Combines {@link #write} and {@link #fsync}, for a segment whose earlier records are all
      * durable. May be called on any thread.
      */
     void writeSynced(long offset, MemorySegment buffer, long bytes) throws IOException {
@@ -441,17 +441,17 @@ public final class Segment {
      * kernel reports a write-back error only once and then treats the pages as clean. Engine
      * threads only.
      */
-    synchronized void force() throws IOException {
-        if (forceFailure != null) {
-            throw new IOException(name() + " could not be synced earlier", forceFailure);
+    synchronized void fsync() throws IOException {
+        if (fsyncFailure != null) {
+            throw new IOException(name() + " could not be synced earlier", fsyncFailure);
         }
         if (!isAllDurable) {
             try {
                 long used = usedBytes();
-                file.force(bytes.asSlice(forcedBytes, unforcedEnd(used) - forcedBytes));
-                forcedBytes = used;
+                file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));
+                syncedBytes = used;
             } catch (Throwable failure) {
-                forceFailure = failure;
+                fsyncFailure = failure;
                 throw failure;
             }
         }
@@ -461,16 +461,16 @@ public final class Segment {
      * Returns the end of the range that may be dirty, including the zero terminator. The first
      * fsync covers the whole file, since a crashed process may have left unsynced writes in it.
      */
-    private long unforcedEnd(long used) {
-        return forcedBytes == 0 ? capacity() : used + endMarkBytes(used);
+    private long unsyncedEnd(long used) {
+        return syncedBytes == 0 ? capacity() : used + endMarkBytes(used);
     }
 
     /**
-     * Fsyncs a sealed segment and closes its file. Later and waiting calls of {@link #force} do
+     * Fsyncs a sealed segment and closes its file. Later and waiting calls of {@link #fsync} do
      * nothing. Engine threads only.
      */
-    synchronized void forceLast() throws IOException {
-        force();
+    synchronized void fsyncLast() throws IOException {
+        fsync();
         closeFile();
     }
 

@@ -190,7 +190,7 @@ public record SegmentImage(
             MappedStores.tryPages(file, offset, bytes.byteSize()); // throws with the reason
             throw new IOException("cannot write to " + name() + " at offset " + offset, e);
         }
-        file.force(bytes.asSlice(offset));
+        file.fsync(bytes.asSlice(offset));
     }
 
     /**
@@ -205,7 +205,7 @@ public record SegmentImage(
         } catch (InternalError e) {
             throw new IOException("cannot write the header of " + name(), e);
         }
-        file.force(bytes.asSlice(0, SegmentHeader.BYTES));
+        file.fsync(bytes.asSlice(0, SegmentHeader.BYTES));
     }
 
     /** Rewrites a range with its current content, so that its pages are dirty again. */

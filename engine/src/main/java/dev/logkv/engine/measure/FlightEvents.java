@@ -27,7 +27,7 @@ final class FlightEvents implements Recorder {
     }
 
     @Override
-    public Recorded merge(String store, String plan) {
+    public Recorded compaction(String store, String plan) {
         return begun(new Merge(store, plan));
     }
 

@@ -89,8 +89,8 @@ public final class Measures {
      *
      * @param plan a one-word label for the kind of step
      */
-    public Recorded merge(String plan) {
-        return Recorder.present().merge(store, plan);
+    public Recorded compaction(String plan) {
+        return Recorder.present().compaction(store, plan);
     }
 
     /**

@@ -21,7 +21,7 @@ interface Recorder {
         return Recorded.NONE;
     }
 
-    default Recorded merge(String store, String plan) {
+    default Recorded compaction(String store, String plan) {
         return Recorded.NONE;
     }
 

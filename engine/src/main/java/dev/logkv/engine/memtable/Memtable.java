@@ -434,7 +434,7 @@ public final class Memtable implements AutoCloseable {
     }
 
     private long longBytes(Operation operation) {
-        return operation.valueBytes() >= longFrom ? operation.wholeBytes() : 0;
+        return operation.valueBytes() >= longFrom ? operation.inlineBytes() : 0;
     }
 
     private long hashOfOperation() {

@@ -32,7 +32,7 @@ public final class Health {
     private volatile boolean closed;
 
     /** Whether the read-only listener failed, so that some waiters may not have been released. */
-    private volatile boolean isUntold;
+    private volatile boolean hasListenerFailed;
 
     public Health(Events events) {
         this.events = events;
@@ -89,7 +89,7 @@ public final class Health {
         try {
             turnedReadOnly.accept(new LogKVException.ReadOnly(reason, cause));
         } catch (Throwable failure) {
-            isUntold = true;
+            hasListenerFailed = true;
             throw failure;
         }
         events.fire(new Event.TurnedReadOnly(reason, cause));
@@ -97,9 +97,9 @@ public final class Health {
 
     /** Calls the read-only listener again if it failed, for example for lack of memory or stack. */
     private void notifyAgain(Fault present, LogKVException.ReadOnly refusal) {
-        if (isUntold) {
+        if (hasListenerFailed) {
             turnedReadOnly.accept(refusal);
-            isUntold = false;
+            hasListenerFailed = false;
             events.fire(new Event.TurnedReadOnly(present.reason(), present.cause()));
         }
     }

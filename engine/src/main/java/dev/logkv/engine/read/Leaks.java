@@ -77,7 +77,7 @@ public final class Leaks {
      * @param release releases its resources; must not refer to {@code holder}
      */
     public Handle opened(Object holder, String what, Runnable release) {
-        look();
+        poll();
         long number = opened.incrementAndGet();
         boolean traced = number <= TRACED_FIRST || anyForgotten || number % TRACED_EACH == 0;
         Handle handle =
@@ -91,7 +91,7 @@ public final class Leaks {
     }
 
     /** Releases and reports leaked objects. Cheap if there are none. */
-    public void look() {
+    public void poll() {
         Reference<?> found = unreachable.poll();
         while (found != null) {
             if (found instanceof Handle handle) {

@@ -109,7 +109,7 @@ final class MultiGet {
      *
      * @param verifies whether the reader always verifies; all keys then need a regular lookup
      */
-    void look(byte[][] keys, int from, int count, boolean verifies) {
+    void search(byte[][] keys, int from, int count, boolean verifies) {
         forget();
         for (int i = 0; i < count; i++) {
             hashes[i] = KeyHash.of(hashSeed, bucket, keys[from + i]);

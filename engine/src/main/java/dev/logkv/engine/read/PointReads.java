@@ -64,7 +64,7 @@ public final class PointReads {
      */
     public synchronized boolean await(long ticket) {
         for (int i = 0; i < CHECKS; i++) {
-            look();
+            advanceEpoch();
             if (Math.min(seenEmpty[0], seenEmpty[1]) > ticket) {
                 return true;
             }
@@ -74,7 +74,7 @@ public final class PointReads {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // written under the monitor; readers only read it
-    private void look() {
+    private void advanceEpoch() {
         int present = epoch & 1;
         if (isEmpty(present)) {
             seenEmpty[present] = ++last;

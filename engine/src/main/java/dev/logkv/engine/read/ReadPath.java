@@ -225,7 +225,7 @@ public final class ReadPath {
                     new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, all.length));
             for (int from = 0; from < all.length; from += MultiGet.KEYS) {
                 int count = Math.min(MultiGet.KEYS, all.length - from);
-                ahead.look(all, from, count, verifies);
+                ahead.search(all, from, count, verifies);
                 for (int i = 0; i < count; i++) {
                     byte[] key = all[from + i];
                     Operation found = ahead.find(i, key, visible);
@@ -359,7 +359,7 @@ public final class ReadPath {
      * Returns a cursor over the current entries of a range, without leak tracking. The caller must
      * close it promptly.
      */
-    public StoreCursor glance(int bucket, Range range) {
+    public StoreCursor scanUntracked(int bucket, Range range) {
         KeyRange keys = KeyRange.of(bucket, range);
         return scan(keys, range.limit(), LATEST, clock.millis(), Overlay.NONE, null);
     }

@@ -68,7 +68,8 @@ final class Catalog {
     synchronized void load() {
         Map<String, Slot> stored = new ConcurrentHashMap<>();
         Set<Integer> ids = new HashSet<>();
-        try (Cursor cursor = parts.readPath().glance(CatalogLayout.CATALOG_ID, Range.all())) {
+        try (Cursor cursor =
+                parts.readPath().scanUntracked(CatalogLayout.CATALOG_ID, Range.all())) {
             while (cursor.next()) {
                 byte[] key = cursor.key();
                 CatalogLayout.CatalogEntry entry =

@@ -41,7 +41,7 @@ final class StatsReport {
     }
 
     private static Stats collect(StoreParts parts, int buckets) {
-        parts.leaks().look();
+        parts.leaks().poll();
         View view = parts.state().pin(); // keeps the memtables and tables open while they are read
         try {
             List<SegmentStats> segments = segments(view);

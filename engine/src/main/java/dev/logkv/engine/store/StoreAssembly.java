@@ -43,7 +43,7 @@ import dev.logkv.engine.write.ActiveSegment;
 import dev.logkv.engine.write.Appender;
 import dev.logkv.engine.write.DurableWrites;
 import dev.logkv.engine.write.GroupCommit;
-import dev.logkv.engine.write.IndexRebuilder;
+import dev.logkv.engine.write.MemtableRebuilder;
 import dev.logkv.engine.write.PagePrefaulter;
 import dev.logkv.engine.write.Reclaimer;
 import dev.logkv.engine.write.SegmentSupply;
@@ -81,7 +81,7 @@ final class StoreAssembly {
     private final Signal toRebuild = new Signal();
     private final Signal toSync = new Signal();
     private final Signal toReclaim = new Signal();
-    private final Signal toMerge = new Signal();
+    private final Signal toCompaction = new Signal();
     private final Signal toFlush = new Signal();
     private final Signal toScrub = new Signal();
 
@@ -129,12 +129,12 @@ final class StoreAssembly {
     }
 
     /** Constructs all components on top of a recovered log, and starts the background tasks. */
-    StoreParts assemble(RecoveredLog recovered, RecoveredIndexes indexes) {
+    StoreParts assemble(RecoveredLog recovered, RecoveredMemtables memtables) {
         Log log = new Log(recovered, forReading ? 0 : options.segmentBytes());
         Scheduler scheduler = environment.scheduler();
         ReadState state =
                 new ReadState(
-                        indexes.view(
+                        memtables.view(
                                 recovered.segments(),
                                 tables,
                                 new SkipHints(options.memoryBudget())),
@@ -160,7 +160,7 @@ final class StoreAssembly {
                         view -> Math.max(tools.picker().debt(view.version()), garbage.debt()),
                         measures);
         SpaceWait spaceWait =
-                new SpaceWait(scheduler, events, measures, toMerge, options.stallTimeout());
+                new SpaceWait(scheduler, events, measures, toCompaction, options.stallTimeout());
         SegmentSupply supply =
                 new SegmentSupply(
                         factory,
@@ -173,7 +173,7 @@ final class StoreAssembly {
                         measures,
                         log.active().header().number(),
                         log.active().capacity(),
-                        ActiveSegment.indexBytesMax(memoryBudget));
+                        ActiveSegment.memtableBytesMax(memoryBudget));
         Reclaimer reclaimer =
                 new Reclaimer(
                         directory,
@@ -185,8 +185,8 @@ final class StoreAssembly {
                         scheduler,
                         toReclaim,
                         !forReading);
-        IndexRebuilder rebuilder =
-                new IndexRebuilder(
+        MemtableRebuilder rebuilder =
+                new MemtableRebuilder(
                         scheduler,
                         environment.memory(),
                         events,
@@ -215,7 +215,7 @@ final class StoreAssembly {
                         environment.memory(),
                         toSync,
                         toFlush,
-                        toMerge,
+                        toCompaction,
                         toRebuild);
         WritePath writePath =
                 new WritePath(
@@ -255,7 +255,7 @@ final class StoreAssembly {
                         syncMillis(options.syncInterval()),
                         finished::isHeld);
         Headroom headroom =
-                new Headroom(diskBudget, state, supply::preparedBytes, scheduler, toMerge);
+                new Headroom(diskBudget, state, supply::preparedBytes, scheduler, toCompaction);
         CompactionContext context =
                 new CompactionContext(
                         directory,
@@ -274,9 +274,10 @@ final class StoreAssembly {
                         environment.clock(),
                         environment.expiryClock(options),
                         measures);
-        FlushTask flush = new FlushTask(context, writePath, active, finished, toFlush, toMerge);
+        FlushTask flush =
+                new FlushTask(context, writePath, active, finished, toFlush, toCompaction);
         CompactionTask compaction =
-                new CompactionTask(context, toMerge, events, writePath::appendedBytes, active);
+                new CompactionTask(context, toCompaction, events, writePath::appendedBytes, active);
         health.onReadOnly(
                 reason -> {
                     throttle.end(reason);
@@ -368,7 +369,7 @@ final class StoreAssembly {
     }
 
     private Supervisor supervisor(
-            SegmentSupply supply, IndexRebuilder rebuilder, GroupCommit groupCommit) {
+            SegmentSupply supply, MemtableRebuilder rebuilder, GroupCommit groupCommit) {
         return new Supervisor(
                 environment.scheduler(),
                 events,
@@ -382,7 +383,7 @@ final class StoreAssembly {
                 });
     }
 
-    private void start(StoreParts parts, IndexRebuilder rebuilder, PagePrefaulter pages) {
+    private void start(StoreParts parts, MemtableRebuilder rebuilder, PagePrefaulter pages) {
         Supervisor supervisor = parts.supervisor();
         supervisor.supervise("segment-supply", parts.supply(), toSupply);
         supervisor.supervise(
@@ -394,7 +395,7 @@ final class StoreAssembly {
                 toRebuild);
         supervisor.supervise("sync", parts.groupCommit(), toSync);
         supervisor.supervise("reclaim", parts.reclaimer(), toReclaim);
-        supervisor.supervise("compaction", parts.compaction(), toMerge);
+        supervisor.supervise("compaction", parts.compaction(), toCompaction);
         supervisor.supervise("flush", parts.flush(), toFlush);
     }
 

@@ -36,9 +36,9 @@ final class StoreFeed implements ChangeFeed {
     private static final long AHEAD_BYTES = 1 << 20;
 
     /** The initial polling interval in milliseconds; it doubles while no batch arrives. */
-    private static final long LOOK_MILLIS_MIN = 1;
+    private static final long POLL_MILLIS_MIN = 1;
 
-    private static final long LOOK_MILLIS_MAX = 20;
+    private static final long POLL_MILLIS_MAX = 20;
 
     /** The cap on the timeout of one call: a year. */
     private static final Duration PATIENCE_MAX = Duration.ofDays(365);
@@ -199,7 +199,7 @@ final class StoreFeed implements ChangeFeed {
     @Override
     public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + min(timeout, PATIENCE_MAX).toNanos();
-        long pause = LOOK_MILLIS_MIN;
+        long pause = POLL_MILLIS_MIN;
         while (true) {
             ChangeBatch batch = poll();
             long left = end - System.nanoTime();
@@ -207,7 +207,7 @@ final class StoreFeed implements ChangeFeed {
                 return deliver(batch);
             }
             Thread.sleep(Math.min(pause, TimeUnit.NANOSECONDS.toMillis(left) + 1));
-            pause = Math.min(2 * pause, LOOK_MILLIS_MAX);
+            pause = Math.min(2 * pause, POLL_MILLIS_MAX);
         }
     }
 

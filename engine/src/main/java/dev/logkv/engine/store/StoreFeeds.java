@@ -287,7 +287,7 @@ final class StoreFeeds {
 
     private FeedReader.Writer writer(Directory directory) {
         return storeReader != null
-                ? FeedReader.Writer.elsewhere(forceLog(directory))
+                ? FeedReader.Writer.elsewhere(fsyncLog(directory))
                 : new Present();
     }
 
@@ -297,12 +297,12 @@ final class StoreFeeds {
      *
      * @return the log position up to which the log is durable, or 0
      */
-    private long forceLog(Directory directory) {
+    private long fsyncLog(Directory directory) {
         Segment[] segments = parts.state().view().segments();
         long end = segments[0].header().basePosition() + segments[0].usedBytes();
         try {
             for (Segment segment : segments) {
-                LogFiles.of(directory).force(segment.header().number());
+                LogFiles.of(directory).fsync(segment.header().number());
             }
             return end;
         } catch (IOException e) {

@@ -273,13 +273,13 @@ public final class StoreOpener {
                         manifest,
                         tables,
                         false);
-        try (RecoveredIndexes indexes =
-                new RecoveredIndexes(
+        try (RecoveredMemtables memtables =
+                new RecoveredMemtables(
                         environment.memory(),
                         manifest.hashSeed(),
                         ValueSettings.of(options).separatedFrom())) {
             RecoveredLog recovered =
-                    new LogRecovery(directory, assembly.factory(), indexes)
+                    new LogRecovery(directory, assembly.factory(), memtables)
                             .recover(
                                     manifest.storeId(),
                                     manifest.version().log(),
@@ -306,8 +306,8 @@ public final class StoreOpener {
                 } else {
                     skipNumbersInUse(directory, manifest);
                 }
-                StoreParts parts = assembly.assemble(recovered, indexes);
-                indexes.keep();
+                StoreParts parts = assembly.assemble(recovered, memtables);
+                memtables.keep();
                 refusal = recovered.refusal() != null ? recovered.refusal() : refusal;
                 if (refusal != null) {
                     health.poison(

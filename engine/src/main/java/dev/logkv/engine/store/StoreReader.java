@@ -47,7 +47,7 @@ final class StoreReader {
     private SkipHints hints;
 
     /** Whether the log must be replayed again from its start. */
-    private boolean isBroken;
+    private boolean mustReplay;
 
     private StoreReader(
             StoreParts parts, Manifest manifest, MappedFiles files, Path path, Followed followed) {
@@ -60,13 +60,13 @@ final class StoreReader {
     }
 
     /** The log being followed, and its memtables. */
-    private record Followed(LogFollower log, RecoveredIndexes indexes) {
+    private record Followed(LogFollower log, RecoveredMemtables memtables) {
 
         static Followed open(
                 Directory directory, Manifest manifest, Environment environment, Options options)
                 throws IOException {
-            RecoveredIndexes indexes =
-                    new RecoveredIndexes(
+            RecoveredMemtables memtables =
+                    new RecoveredMemtables(
                             environment.memory(),
                             manifest.hashSeed(),
                             ValueSettings.of(options).separatedFrom());
@@ -77,10 +77,10 @@ final class StoreReader {
                                 manifest.storeId(),
                                 manifest.version().log(),
                                 environment.clock().millis(),
-                                indexes),
-                        indexes);
+                                memtables),
+                        memtables);
             } catch (Throwable failure) {
-                indexes.close();
+                memtables.close();
                 throw failure;
             }
         }
@@ -94,7 +94,7 @@ final class StoreReader {
             while (!log.segments().isEmpty()
                     && log.segments().getFirst().header().number() < number) {
                 Segment segment = log.forgetFirst();
-                Memtable memtable = indexes.forgetFirst();
+                Memtable memtable = memtables.forgetFirst();
                 if (!shown.holds(segment)) {
                     memtable.close();
                     segment.close();
@@ -103,7 +103,7 @@ final class StoreReader {
         }
 
         void close() throws IOException {
-            indexes.close();
+            memtables.close();
             log.close();
         }
     }
@@ -169,7 +169,7 @@ final class StoreReader {
                                         manifest,
                                         tables,
                                         true)
-                                .assemble(followed.log().recovered(), followed.indexes());
+                                .assemble(followed.log().recovered(), followed.memtables());
                 StoreReader reader = new StoreReader(parts, manifest, files, path, followed);
                 reader.show(); // installs the guard against recycled segments
                 return reader;
@@ -201,7 +201,7 @@ final class StoreReader {
                     parts.directory().share();
                     files.check(stored.version());
                     parts.tables().openListed();
-                    readOn();
+                    catchUp();
                     reach.check(followed.log().lastNumber());
                     if (followed.log().nextSequence() <= parts.state().visibleSequence()) {
                         throw StoredManifest.replaced(stored.name()); // by an older copy
@@ -220,15 +220,15 @@ final class StoreReader {
         return !fileSystem.realPath(path).equals(fileSystem.realPath(parts.directory().path()));
     }
 
-    private void readOn() throws IOException {
+    private void catchUp() throws IOException {
         long first = manifest.version().log().number();
-        isBroken = isBroken || !followed.log().continues(manifest.version().log());
-        if (!isBroken) {
-            isBroken = true; // in case this fails half-way
-            followed.log().readOn();
-            isBroken = false;
+        mustReplay = mustReplay || !followed.log().continues(manifest.version().log());
+        if (!mustReplay) {
+            mustReplay = true; // in case this fails half-way
+            followed.log().catchUp();
+            mustReplay = false;
         }
-        if (isBroken) {
+        if (mustReplay) {
             Followed before = followed;
             if (hints.isEmpty() || !before.log().leadsTo(manifest.version().log())) {
                 hints = new SkipHints(parts.options().memoryBudget());
@@ -236,7 +236,7 @@ final class StoreReader {
             followed =
                     Followed.open(
                             parts.directory(), manifest, parts.environment(), parts.options());
-            isBroken = false;
+            mustReplay = false;
             before.forgetBefore(Long.MAX_VALUE, parts.state().view());
         }
         followed.forgetBefore(first, parts.state().view());
@@ -255,7 +255,7 @@ final class StoreReader {
                     .follow(
                             parts.state(),
                             parts.reclaimer(),
-                            followed.indexes().memtables(),
+                            followed.memtables().memtables(),
                             followed.log().segments().reversed().toArray(Segment[]::new),
                             hints);
         }

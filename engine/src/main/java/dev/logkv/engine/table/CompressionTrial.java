@@ -35,7 +35,8 @@ public final class CompressionTrial {
      * @param offset the offset of the value in that memory
      */
     public boolean shrinksInTable(Operation operation, MemorySegment bytes, long offset) {
-        long blockBytes = Varint.LONG_BYTES_MAX + operation.wholeBytes() + EntryLayout.OFFSET_BYTES;
+        long blockBytes =
+                Varint.LONG_BYTES_MAX + operation.inlineBytes() + EntryLayout.OFFSET_BYTES;
         return blockBytes <= IndexLayout.COMPRESSED_BYTES_MAX
                 && shrinks(bytes, offset, operation.valueBytes());
     }

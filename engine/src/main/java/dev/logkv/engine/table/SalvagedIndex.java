@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param footer the stored footer, or a substitute
  * @param blocks the index
  * @param isWhole whether the index is intact or corrected, so that its separators may be used
- * @param isVouchedFor whether the block checksums are the stored ones rather than recomputed
+ * @param hasStoredChecksums whether the block checksums are the stored ones rather than recomputed
  */
-record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boolean isVouchedFor) {
+record SalvagedIndex(
+        TableFooter footer, BlockIndex blocks, boolean isWhole, boolean hasStoredChecksums) {
 
     /**
      * Recovers the index of a table.
      *
      * @param known the table's properties from the manifest, or null
-     * @param isHeaderWhole whether the file starts with an intact header of that table
+     * @param isHeaderIntact whether the file starts with an intact header of that table
      * @param losses receives the corruption found
      * @throws LogKVException.Corruption if no block can be found
      */
@@ -35,14 +36,14 @@ record SalvagedIndex(TableFooter footer, BlockIndex blocks, boolean isWhole, boo
             UUID storeId,
             long number,
             @Nullable TableProperties known,
-            boolean isHeaderWhole,
+            boolean isHeaderIntact,
             Consumer<Loss> losses) {
         TableFooter footer;
         try {
             footer = TableFooter.salvage(file, name, storeId, number, known, losses);
         } catch (LogKVException.Corruption problem) {
             SalvagedIndex found =
-                    isHeaderWhole ? new BlockSearch(file, name, known, losses).run() : null;
+                    isHeaderIntact ? new BlockSearch(file, name, known, losses).run() : null;
             if (found == null) {
                 throw problem;
             }

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalStateException}.
  *
  * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. Only {@link
- * #findVerified}, a verifying {@link #scan} and {@link #cursorForMerge} detect bytes that change
- * after their first use. If the disk cannot read a page, the access throws {@link InternalError},
- * as with any mapping.
+ * #findVerified}, a verifying {@link #scan} and {@link #cursorForCompaction} detect bytes that
+ * change after their first use. If the disk cannot read a page, the access throws {@link
+ * InternalError}, as with any mapping.
  */
 public final class Table {
 
@@ -353,7 +353,7 @@ public final class Table {
      *
      * @param from the lower bound, inclusive, or null for none
      */
-    public TableCursor cursorForMerge(@Nullable BucketKey from) {
+    public TableCursor cursorForCompaction(@Nullable BucketKey from) {
         TableContents read = contents();
         return new TableCursor(read, from, null, false, false, read.beginMerge());
     }

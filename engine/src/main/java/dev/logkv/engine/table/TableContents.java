@@ -164,7 +164,7 @@ final class TableContents {
      * Loads and verifies the index for the next compaction step. Only one compaction may read the
      * table at a time.
      *
-     * @return the block loader for that step, see {@link #loadForMerge}
+     * @return the block loader for that step, see {@link #loadForCompaction}
      * @throws LogKVException.Corruption if the index is corrupt
      */
     ColdPages beginMerge() {
@@ -181,7 +181,7 @@ final class TableContents {
      * @param cold the result of {@link #beginMerge}
      * @throws LogKVException.Corruption if the block is corrupt
      */
-    void loadForMerge(int block, ColdPages cold) {
+    void loadForCompaction(int block, ColdPages cold) {
         cold.load(index.offset(block), index.storedBytes(block));
         blocks.checkAgain(block);
     }

@@ -126,7 +126,7 @@ public final class TableCursor implements EntryCursor {
         int block = block();
         index.verifyEntry(block);
         if (cold != null) {
-            contents.loadForMerge(block, cold);
+            contents.loadForCompaction(block, cold);
             entries.enterForScan(block);
         } else if (defersValues && contents.largeEntries().contains(block)) {
             if (!contents.largeEntries().isCached(block)) {

@@ -46,7 +46,7 @@ final class TableInspection {
     /**
      * Whether the locator is intact; {@link #isWhole} is whether no problem has been found so far.
      */
-    private boolean locatorIsWhole = true;
+    private boolean locatorIsIntact = true;
 
     private boolean isWhole = true;
 
@@ -150,7 +150,7 @@ final class TableInspection {
             long line = page * LocatorLayout.PAGE_LINES;
             attempt(() -> locator.lineOffset(line));
         }
-        locatorIsWhole = isWhole;
+        locatorIsIntact = isWhole;
         isWhole &= before;
     }
 
@@ -211,7 +211,7 @@ final class TableInspection {
         }
         if (order < 0) {
             keys++;
-            if (locatorIsWhole
+            if (locatorIsIntact
                     && !leadsTo(contents, place, LocatorLayout.place(block, entries.offset()))) {
                 throw corruption(footer.locatorOffset(), "the locator does not point to " + place);
             }
@@ -223,7 +223,7 @@ final class TableInspection {
         if (operation.isSeparated()) {
             tally.addReference(
                     ValuePointer.segment(operation.bytes(), operation.valueOffset()),
-                    operation.wholeBytes());
+                    operation.inlineBytes());
             if (!isCutOff(operation)) {
                 separated.accept(operation);
             }

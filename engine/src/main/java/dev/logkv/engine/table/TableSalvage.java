@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cursor over the intact blocks of a possibly corrupt table, for repair. Opening it reads every
  * block once and reports what is lost. The entries that it returns have been verified against their
- * checksums, unless {@link #isVouchedFor} is false.
+ * checksums, unless {@link #hasStoredChecksums} is false.
  *
  * <p>{@link SalvagedIndex} locates the blocks. The locator is not needed, and either the header or
  * the footer suffices. Engine threads only; not thread-safe.
@@ -37,7 +37,7 @@ public final class TableSalvage implements EntryCursor {
     private final @Nullable BucketKey from;
     private final Consumer<Loss> losses;
     private final BlockIndex index;
-    private final boolean indexIsWhole;
+    private final boolean indexIsIntact;
     private final boolean vouchedFor;
     private final TableContents contents;
     private final BlockCursor entries;
@@ -74,8 +74,8 @@ public final class TableSalvage implements EntryCursor {
         this.from = from;
         this.losses = losses;
         this.index = found.blocks();
-        this.indexIsWhole = found.isWhole();
-        this.vouchedFor = found.isVouchedFor();
+        this.indexIsIntact = found.isWhole();
+        this.vouchedFor = found.hasStoredChecksums();
         this.sequenceMax = footer.properties().sequenceMax();
         this.logSegmentMax =
                 footer.properties().references().stream()
@@ -113,9 +113,9 @@ public final class TableSalvage implements EntryCursor {
         String name = TableFiles.name(number);
         try (StoreFile file = directory.open(name)) {
             MemorySegment bytes = file.map(file.size(), false, arena);
-            boolean isHeaderWhole = checkHeader(bytes, name, number, storeId, losses);
+            boolean isHeaderIntact = checkHeader(bytes, name, number, storeId, losses);
             SalvagedIndex index =
-                    SalvagedIndex.of(bytes, name, storeId, number, known, isHeaderWhole, losses);
+                    SalvagedIndex.of(bytes, name, storeId, number, known, isHeaderIntact, losses);
             return new TableSalvage(bytes, name, index, from, losses);
         } catch (LogKVException.Corruption problem) {
             losses.accept(all(name, problem.offset(), problem.problem(), known));
@@ -192,7 +192,7 @@ public final class TableSalvage implements EntryCursor {
      * Returns whether the blocks' stored checksums were available. If not, only the lengths and
      * order of the entries were checked, and keys and values may be corrupt.
      */
-    public boolean isVouchedFor() {
+    public boolean hasStoredChecksums() {
         return vouchedFor;
     }
 
@@ -222,7 +222,7 @@ public final class TableSalvage implements EntryCursor {
     /** Checks whether a block is intact, and reports the loss if not. */
     private void examine(int number) {
         BucketKey after = separatorAfter(number);
-        if (from != null && indexIsWhole && after.compareTo(from) < 0) {
+        if (from != null && indexIsIntact && after.compareTo(from) < 0) {
             return; // the entire block is cut off
         }
         try {
@@ -248,14 +248,14 @@ public final class TableSalvage implements EntryCursor {
                         name,
                         offset,
                         problem,
-                        indexIsWhole ? index.entries(number) : Loss.UNKNOWN,
-                        indexIsWhole ? index.separator(number) : properties.first(),
+                        indexIsIntact ? index.entries(number) : Loss.UNKNOWN,
+                        indexIsIntact ? index.separator(number) : properties.first(),
                         after));
     }
 
     private BucketKey separatorAfter(int number) {
         BucketKey after = footer.properties().last();
-        return indexIsWhole ? index.lastPlace(number, after) : after;
+        return indexIsIntact ? index.lastPlace(number, after) : after;
     }
 
     /** Checks the bytes of a block, and the order of its entries. */

@@ -161,8 +161,8 @@ public final class TableSampler {
             for (cursor.enter(block); cursor.next(); ) {
                 Operation operation = cursor.operation();
                 if (operation.isSeparated()) {
-                    found += weight * operation.wholeBytes();
-                    largest = Math.max(largest, weight * operation.wholeBytes());
+                    found += weight * operation.inlineBytes();
+                    largest = Math.max(largest, weight * operation.inlineBytes());
                     int hits = points.takeBefore(found);
                     if (hits > 0) {
                         long bytes = hits * total / count;

@@ -113,7 +113,7 @@ public final class TableWriter implements AutoCloseable {
         if (operation.isSeparated()) {
             tally.addReference(
                     ValuePointer.segment(operation.bytes(), operation.valueOffset()),
-                    operation.wholeBytes());
+                    operation.inlineBytes());
         }
         long from = operation.keyOffset() - headBytes;
         if (entryBytes <= FileOutput.RESERVED_BYTES_MAX) {
@@ -149,7 +149,7 @@ public final class TableWriter implements AutoCloseable {
         int at = output.reserve(ValuePointer.BYTES);
         ValuePointer.write(output.buffer(), at, segment, offset, checksum);
         output.advance(ValuePointer.BYTES);
-        tally.addReference(segment, operation.wholeBytes());
+        tally.addReference(segment, operation.inlineBytes());
     }
 
     /**
@@ -158,7 +158,7 @@ public final class TableWriter implements AutoCloseable {
      * @param values the memory that contains the value
      * @param offset the offset of the value in that memory
      */
-    public void addWhole(Operation operation, long sequence, MemorySegment values, long offset)
+    public void addInline(Operation operation, long sequence, MemorySegment values, long offset)
             throws IOException {
         byte kind = OperationKind.whole(operation.kind());
         addHead(kind, operation, sequence, operation.valueBytes());
@@ -274,7 +274,7 @@ public final class TableWriter implements AutoCloseable {
                                 deletions);
         output.flush();
         if (isSynced) {
-            file.force();
+            file.fsync();
         }
         finished = true;
         return properties;

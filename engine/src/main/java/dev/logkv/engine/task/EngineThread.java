@@ -26,7 +26,7 @@ final class EngineThread extends Thread {
 
     // Guarded by the pool's lock.
     boolean isNew = true;
-    boolean isResting;
+    boolean isIdle;
     @Nullable EngineThread older;
     @Nullable EngineThread newer;
 
@@ -60,7 +60,7 @@ final class EngineThread extends Thread {
 
     @Override
     public void run() {
-        while (threads.awaitTurn(this)) {
+        while (threads.awaitWork(this)) {
             doTurns();
         }
     }
@@ -88,7 +88,7 @@ final class EngineThread extends Thread {
         call(SPARE);
     }
 
-    /** Unparks this thread if it is parked in {@link #rest}. */
+    /** Unparks this thread if it is parked in {@link #park}. */
     void wakeIfParked() {
         if (isParked) {
             LockSupport.unpark(this);
@@ -101,7 +101,7 @@ final class EngineThread extends Thread {
      * least one side sees the other's write. An unpark that precedes the park makes it return at
      * once.
      */
-    void rest(long nanos) {
+    void park(long nanos) {
         isParked = true;
         if (!isWoken()) {
             LockSupport.parkNanos(threads, nanos);
@@ -110,7 +110,7 @@ final class EngineThread extends Thread {
         Thread.interrupted(); // a set flag would make every park return at once
     }
 
-    /** Separate from {@link #rest}, where a local reference would keep a closed store reachable. */
+    /** Separate from {@link #park}, where a local reference would keep a closed store reachable. */
     private boolean isWoken() {
         ThreadWorker mine = worker;
         return mine != null && mine.isWoken();

@@ -41,9 +41,9 @@ public final class EngineThreads {
     private static final long HOT_NANOS = 1_000_000;
 
     /** The shortest interval between timer scans, because the watcher scans all timed workers. */
-    private static final long LOOK_NANOS = 10_000_000;
+    private static final long POLL_NANOS = 10_000_000;
 
-    /** Sentinels that {@link #settle} and {@link #look} return instead of a duration. */
+    /** Sentinels that {@link #settle} and {@link #watchOnce} return instead of a duration. */
     private static final long AT_ONCE = 0;
 
     private static final long OVER = -1;
@@ -58,7 +58,7 @@ public final class EngineThreads {
     private final ArrayList<ThreadWorker> timed = new ArrayList<>();
 
     /** The head of the list of idle threads, most recently idle first. */
-    private @Nullable EngineThread newestResting;
+    private @Nullable EngineThread newestIdle;
 
     private int workers;
 
@@ -139,7 +139,7 @@ public final class EngineThreads {
             return null;
         }
         EngineThread hot = null;
-        for (EngineThread at = newestResting; at != null; at = at.older) {
+        for (EngineThread at = newestIdle; at != null; at = at.older) {
             if (at.worker == null || now - at.workedNanos >= HOT_NANOS) {
                 return at;
             }
@@ -168,7 +168,7 @@ public final class EngineThreads {
                 LockSupport.unpark(workers == 0 ? watch : null);
             }
             EngineThread host = worker.thread;
-            if (host != null && host.isResting) {
+            if (host != null && host.isIdle) {
                 unbind(host, worker);
             }
             LockSupport.unpark(host);
@@ -206,20 +206,20 @@ public final class EngineThreads {
      *
      * @return true if there is a turn; false if the thread must exit
      */
-    boolean awaitTurn(EngineThread thread) {
+    boolean awaitWork(EngineThread thread) {
         thread.workedNanos = System.nanoTime();
-        long restNanos = settle(thread);
-        while (restNanos > 0) {
-            thread.rest(restNanos);
-            restNanos = settle(thread);
+        long parkNanos = settle(thread);
+        while (parkNanos > 0) {
+            thread.park(parkNanos);
+            parkNanos = settle(thread);
         }
-        return restNanos == AT_ONCE;
+        return parkNanos == AT_ONCE;
     }
 
     /** Decides what a thread does next, and returns how long it parks before it asks again. */
     private long settle(EngineThread thread) {
         long now = System.nanoTime();
-        long restNanos;
+        long parkNanos;
         Thread called;
         synchronized (this) {
             arrive(thread);
@@ -231,18 +231,18 @@ public final class EngineThreads {
             }
             if (own != null && own.isDue(now)) {
                 noteCall(thread, own, now);
-                restNanos = AT_ONCE;
+                parkNanos = AT_ONCE;
             } else if (thread.isConfined) {
-                restNanos = own == null ? OVER : own.untilDue(now);
+                parkNanos = own == null ? OVER : own.untilDue(now);
             } else if (takeFirst(thread, own, now)) {
-                restNanos = AT_ONCE;
+                parkNanos = AT_ONCE;
             } else {
-                restNanos = rest(thread, own, now);
+                parkNanos = idleOrRetire(thread, own, now);
             }
             called = whoTakesTheFirst(now);
         }
         LockSupport.unpark(called);
-        return restNanos;
+        return parkNanos;
     }
 
     private static void noteCall(EngineThread thread, ThreadWorker worker, long now) {
@@ -256,10 +256,10 @@ public final class EngineThreads {
             starting--;
         }
         thread.isNew = false;
-        if (thread.isResting) {
-            thread.isResting = false;
+        if (thread.isIdle) {
+            thread.isIdle = false;
             if (thread.newer == null) {
-                newestResting = thread.older;
+                newestIdle = thread.older;
             } else {
                 thread.newer.older = thread.older;
             }
@@ -272,7 +272,7 @@ public final class EngineThreads {
     }
 
     /** Adds a thread to the idle list, or retires it if it has been idle too long. */
-    private long rest(EngineThread thread, @Nullable ThreadWorker own, long now) {
+    private long idleOrRetire(EngineThread thread, @Nullable ThreadWorker own, long now) {
         long since = threads - waiting > THREADS_MAX ? thread.calledNanos : thread.workedNanos;
         long lingersNanos = LINGER_NANOS - (now - since);
         if (lingersNanos <= 0) {
@@ -283,12 +283,12 @@ public final class EngineThreads {
             }
             return OVER;
         }
-        thread.isResting = true;
-        thread.older = newestResting;
-        if (newestResting != null) {
-            newestResting.newer = thread;
+        thread.isIdle = true;
+        thread.older = newestIdle;
+        if (newestIdle != null) {
+            newestIdle.newer = thread;
         }
-        newestResting = thread;
+        newestIdle = thread;
         return own == null ? lingersNanos : Math.min(lingersNanos, own.untilDue(now));
     }
 
@@ -351,15 +351,15 @@ public final class EngineThreads {
     }
 
     private void watch() {
-        long restNanos = look();
-        while (restNanos != OVER) {
-            if (restNanos > 0) {
-                LockSupport.parkNanos(this, restNanos);
+        long parkNanos = watchOnce();
+        while (parkNanos != OVER) {
+            if (parkNanos > 0) {
+                LockSupport.parkNanos(this, parkNanos);
             } else if (!startThread()) {
                 LockSupport.parkNanos(this, PATIENCE_NANOS);
             }
             Thread.interrupted(); // a set flag would make every park return at once
-            restNanos = look();
+            parkNanos = watchOnce();
         }
     }
 
@@ -367,36 +367,36 @@ public final class EngineThreads {
      * Returns how long the watcher may park, {@code AT_ONCE} to start a thread, or {@code OVER} to
      * exit.
      */
-    private long look() {
+    private long watchOnce() {
         long now = System.nanoTime();
-        long restNanos;
+        long parkNanos;
         Thread called;
         synchronized (this) {
             if (workers == 0 && threads == 0) {
                 watch = null;
                 return OVER;
             }
-            restNanos = enqueueDue(now);
+            parkNanos = enqueueDue(now);
             if (isShort(now)) {
                 threads++;
                 starting++;
                 return AT_ONCE;
             }
             if (firstInQueue != null) {
-                restNanos = Math.min(restNanos, PATIENCE_NANOS);
+                parkNanos = Math.min(parkNanos, PATIENCE_NANOS);
             }
-            watchNanos = now + restNanos;
+            watchNanos = now + parkNanos;
             called = whoTakesTheFirst(now);
         }
         if (called != Thread.currentThread()) {
             LockSupport.unpark(called);
         }
-        return restNanos;
+        return parkNanos;
     }
 
     /** Queues the workers whose timers have expired, and returns the delay until the next scan. */
     private long enqueueDue(long now) {
-        long restNanos = ThreadWorker.DELAY_NANOS_MAX;
+        long parkNanos = ThreadWorker.DELAY_NANOS_MAX;
         for (int i = timed.size() - 1; i >= 0; i--) {
             ThreadWorker worker = timed.get(i);
             long leftNanos = worker.dueNanos - now;
@@ -404,10 +404,10 @@ public final class EngineThreads {
                 forgetTime(worker); // swaps in a worker that was already scanned
                 append(worker, now);
             } else {
-                restNanos = Math.min(restNanos, leftNanos);
+                parkNanos = Math.min(parkNanos, leftNanos);
             }
         }
-        return Math.max(restNanos, LOOK_NANOS);
+        return Math.max(parkNanos, POLL_NANOS);
     }
 
     /** Returns whether a queued worker needs a new thread. */
@@ -421,7 +421,7 @@ public final class EngineThreads {
         }
         return threads - waiting < THREADS_MAX
                 ? whoTakesTheFirst(now) == watch
-                : newestResting == null && now - unserved.queuedNanos >= PATIENCE_NANOS;
+                : newestIdle == null && now - unserved.queuedNanos >= PATIENCE_NANOS;
     }
 
     /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * when it takes the thread away, sets {@code thread} to null and then reads {@code woken}. All four
  * accesses are volatile and thus totally ordered: either the pool sees the flag and queues the
  * worker, or the waker sees no thread and queues it. The same protocol holds between a waker and
- * the worker's parked thread, see {@link EngineThread#rest}. {@code woken} is cleared before a turn
+ * the worker's parked thread, see {@link EngineThread#park}. {@code woken} is cleared before a turn
  * starts. That turn serves any earlier wake-up and sees the waker's writes; a later wake-up is
  * noticed when the turn ends.
  *

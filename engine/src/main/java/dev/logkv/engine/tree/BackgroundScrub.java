@@ -45,9 +45,10 @@ public final class BackgroundScrub implements Task {
     private static final long SLICE_BYTES_MAX = 8 << 20;
 
     /** The part of a table or value segment that the pass has yet to verify. */
-    private record Rest(boolean isTable, long number, long fileBytes, long from, boolean isGuess) {
-        Rest at(long offset, boolean guessed) {
-            return new Rest(isTable, number, fileBytes, offset, guessed);
+    private record Remainder(
+            boolean isTable, long number, long fileBytes, long from, boolean isGuess) {
+        Remainder at(long offset, boolean guessed) {
+            return new Remainder(isTable, number, fileBytes, offset, guessed);
         }
     }
 
@@ -59,7 +60,7 @@ public final class BackgroundScrub implements Task {
     private final Signal signal;
     private final long bytesPerSecond;
     private final long openedMillis;
-    private final Deque<Rest> pass = new ArrayDeque<>();
+    private final Deque<Remainder> pass = new ArrayDeque<>();
 
     private long sliceBytes;
     private long dueMillis;
@@ -117,11 +118,11 @@ public final class BackgroundScrub implements Task {
 
     private void beginPass(long now) {
         nextPassMillis = now + Math.clamp(now - openedMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
-        List<Rest> files = filesOf(state.view().version());
+        List<Remainder> files = filesOf(state.view().version());
         if (files.isEmpty()) {
             return;
         }
-        long all = files.stream().mapToLong(Rest::fileBytes).sum();
+        long all = files.stream().mapToLong(Remainder::fileBytes).sum();
         long start = new SplittableRandom(clock.millis()).nextLong(all);
         int first = 0;
         while (start >= files.get(first).fileBytes()) {
@@ -132,14 +133,14 @@ public final class BackgroundScrub implements Task {
         pass.addAll(files);
     }
 
-    private static List<Rest> filesOf(Version version) {
-        List<Rest> files = new ArrayList<>();
+    private static List<Remainder> filesOf(Version version) {
+        List<Remainder> files = new ArrayList<>();
         version.runs().stream()
                 .flatMap(run -> run.tables().stream())
                 .forEach(
                         table ->
                                 files.add(
-                                        new Rest(
+                                        new Remainder(
                                                 true,
                                                 table.number(),
                                                 table.properties().fileBytes(),
@@ -149,7 +150,7 @@ public final class BackgroundScrub implements Task {
                 .forEach(
                         segment ->
                                 files.add(
-                                        new Rest(
+                                        new Remainder(
                                                 false,
                                                 segment.id(),
                                                 segment.fileBytes(),
@@ -172,30 +173,34 @@ public final class BackgroundScrub implements Task {
         }
     }
 
-    private long verify(View view, Rest rest, long bytes) {
-        if (rest.isTable()) {
-            Table table = view.table(rest.number());
+    private long verify(View view, Remainder remainder, long bytes) {
+        if (remainder.isTable()) {
+            Table table = view.table(remainder.number());
             return table == null
                     ? 0
-                    : sweep(table.name(), table.sweep(), rest, bytes, table::checkSumsAgain);
+                    : sweep(table.name(), table.sweep(), remainder, bytes, table::checkSumsAgain);
         }
-        ValueSegment segment = view.valueSegment(rest.number());
+        ValueSegment segment = view.valueSegment(remainder.number());
         return segment == null
                 ? 0
-                : sweep(segment.name(), segment.sweep(), rest, bytes, segment::checkRecords);
+                : sweep(segment.name(), segment.sweep(), remainder, bytes, segment::checkRecords);
     }
 
     /** Sweeps part of a file, and puts what is left of it back into the pass. */
     private long sweep(
-            String name, FileSweep sweep, Rest rest, long bytes, Scrub.Check examination) {
+            String name,
+            FileSweep sweep,
+            Remainder remainder,
+            long bytes,
+            Scrub.Check examination) {
         try (StoreFile file = directory.open(name)) {
-            long from = rest.isGuess() ? sweep.startAfter(rest.from()) : rest.from();
+            long from = remainder.isGuess() ? sweep.startAfter(remainder.from()) : remainder.from();
             long reached = sweep.verify(file, from, from + bytes);
             if (reached != FileSweep.MISMATCH) {
-                if (reached < rest.fileBytes()) {
-                    pass.addFirst(rest.at(reached, false));
+                if (reached < remainder.fileBytes()) {
+                    pass.addFirst(remainder.at(reached, false));
                 }
-                return reached - rest.from();
+                return reached - remainder.from();
             }
         } catch (LogKVException.Corruption | IOException | InternalError _) {
             // the examination tells corruption from an unreadable page and a passing failure
@@ -204,6 +209,6 @@ public final class BackgroundScrub implements Task {
         if (unreadable != null) {
             health.report(new Event.TaskFailed("scrub", 1, 0, unreadable));
         }
-        return rest.fileBytes();
+        return remainder.fileBytes();
     }
 }

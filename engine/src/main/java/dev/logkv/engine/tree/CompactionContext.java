@@ -74,7 +74,7 @@ public record CompactionContext(
      */
     void install(Outcome outcome) throws IOException {
         tables.install(outcome, state, reclaimer);
-        throttle.look();
+        throttle.update();
         reclaimer.releaseNow();
         spaceWait.freed();
     }

@@ -159,8 +159,8 @@ public final class CompactionTask implements Task {
 
     private long step() throws IOException {
         context.show();
-        context.leaks().look();
-        context.tables().lookAtMemory();
+        context.leaks().poll();
+        context.tables().updateResidency();
         Request request = requests.first();
         if (request != null && manual == null) {
             manual = new ManualRun(context, request);
@@ -247,7 +247,7 @@ public final class CompactionTask implements Task {
     private long maintain(StepContext step, PickerInput input) throws IOException {
         Version version = containment.forPicker(step.version());
         if (context.garbage().setDebt(Picker.garbageDebt(version, input))) {
-            context.throttle().look();
+            context.throttle().update();
         }
         ManualRun run = manual;
         if (run != null && run.request.isCancelled()) {
@@ -352,7 +352,7 @@ public final class CompactionTask implements Task {
         if (!prepareEdit(step)) {
             return false;
         }
-        Recorded event = context.measures().merge(plan.getClass().getSimpleName());
+        Recorded event = context.measures().compaction(plan.getClass().getSimpleName());
         TreeTools tools =
                 pressure.isQuiet() || manual != null
                         ? step.tools()

@@ -41,7 +41,7 @@ public final class FlushTask implements Task {
     private final ActiveSegment active;
     private final FinishedSegments finished;
     private final Signal signal;
-    private final Signal merges;
+    private final Signal compaction;
 
     /** The callers that wait for a flush, by the segment number at which the log must start. */
     private final Waiters waiters = new Waiters();
@@ -52,7 +52,7 @@ public final class FlushTask implements Task {
     /**
      * @param finished knows whether a hold pins the log after the flush
      * @param signal wakes this task
-     * @param merges wakes the compaction task when there is a new table
+     * @param compaction wakes the compaction task when there is a new table
      */
     public FlushTask(
             CompactionContext context,
@@ -60,13 +60,13 @@ public final class FlushTask implements Task {
             ActiveSegment active,
             FinishedSegments finished,
             Signal signal,
-            Signal merges) {
+            Signal compaction) {
         this.context = context;
         this.writePath = writePath;
         this.active = active;
         this.finished = finished;
         this.signal = signal;
-        this.merges = merges;
+        this.compaction = compaction;
     }
 
     /** Blocks until all earlier writes are in tables. */
@@ -170,7 +170,7 @@ public final class FlushTask implements Task {
                         memtable.longBytes());
         Flusher flusher = context.diskBudget().tools().flusher();
         if (flusher.leavesValuesIn(source)) {
-            writePath.forceSealed(segment); // must be durable before a table points to it
+            writePath.fsyncSealed(segment); // must be durable before a table points to it
         }
         long now = context.snapshots().expiryMillis(context.expiryClock());
         Version version = context.tables().version();
@@ -190,7 +190,7 @@ public final class FlushTask implements Task {
                         progress);
         if (outcome != null) {
             if (finished.isHeldNow()) {
-                writePath.forceSealed(
+                writePath.fsyncSealed(
                         segment); // while it is still part of the log, which stays complete after a
                 // crash
             }
@@ -205,7 +205,7 @@ public final class FlushTask implements Task {
     private void tell() {
         long begin = context.tables().version().log().number();
         waiters.reached(number -> number <= begin);
-        merges.send();
+        compaction.send();
     }
 
     /** Fails all current and future callers of {@link #flush}. */

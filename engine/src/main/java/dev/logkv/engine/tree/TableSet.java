@@ -189,9 +189,9 @@ public final class TableSet implements OpenFiles {
      * Re-evaluates whether the tables and value segments fit into memory, which determines how they
      * are read.
      */
-    void lookAtMemory() {
+    void updateResidency() {
         Version version = version();
-        residency.look(
+        residency.update(
                 version.runs().stream()
                                 .flatMap(run -> run.tables().stream())
                                 .mapToLong(table -> table.properties().fileBytes())
@@ -199,7 +199,7 @@ public final class TableSet implements OpenFiles {
                         + version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum());
     }
 
-    /** Returns whether the last {@link #lookAtMemory} found that they do not fit. */
+    /** Returns whether the last {@link #updateResidency} found that they do not fit. */
     boolean isMemoryScarce() {
         return residency.isScarce();
     }
@@ -425,7 +425,7 @@ public final class TableSet implements OpenFiles {
             }
         }
         update(state, reclaimer, _ -> next);
-        lookAtMemory();
+        updateResidency();
     }
 
     /**

@@ -19,7 +19,7 @@ public final class LiveManifest {
      * Attempts to read the manifest. A read may race with the append of an edit, but rarely twice
      * in a row.
      */
-    private static final int LOOKS = 5;
+    private static final int ATTEMPTS = 5;
 
     private LiveManifest() {}
 
@@ -90,7 +90,7 @@ public final class LiveManifest {
     }
 
     static StoredManifest newest(Directory directory) throws IOException {
-        for (int look = 1; ; look++) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 StoredManifest found = StoredManifest.newest(directory);
                 if (found == null) {
@@ -102,7 +102,7 @@ public final class LiveManifest {
                 return found;
             } catch (IOException | LogKVException.Corruption failure) {
                 checkPassing(failure);
-                if (look == LOOKS) {
+                if (attempt == ATTEMPTS) {
                     throw failure;
                 }
             }

@@ -183,7 +183,7 @@ public final class Manifest implements AutoCloseable {
         try (StoreFile newest =
                 directory.open(ManifestFiles.name(StoredManifest.newestNumber(directory)))) {
             newest.write(0, MemorySegment.ofArray(ManifestFile.read(newest)));
-            newest.force();
+            newest.fsync();
         }
         directory.sync();
     }

@@ -70,7 +70,7 @@ final class ManifestFile implements AutoCloseable {
             file.allocate(0, capacity);
             file.write(0, MemorySegment.ofArray(header.toBytes(hasBranch)));
             file.write(ManifestHeader.BYTES, MemorySegment.ofArray(record));
-            file.force();
+            file.fsync();
             directory.rename(unfinished, ManifestFiles.name(number));
             directory.sync();
             return new ManifestFile(file, header, used);
@@ -130,7 +130,7 @@ final class ManifestFile implements AutoCloseable {
     void append(byte[] record) throws IOException {
         ManifestRecord.seal(record, header, end);
         file.write(end, MemorySegment.ofArray(record));
-        file.force();
+        file.fsync();
         end += record.length;
     }
 

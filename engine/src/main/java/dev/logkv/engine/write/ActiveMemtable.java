@@ -22,7 +22,7 @@ public final class ActiveMemtable {
     private final Appender appender;
     private final ReadState state;
     private final Health health;
-    private final IndexRebuilder rebuilder;
+    private final MemtableRebuilder rebuilder;
     private final Reclaimer reclaimer;
 
     private Memtable memtable;
@@ -37,7 +37,7 @@ public final class ActiveMemtable {
             Appender appender,
             ReadState state,
             Health health,
-            IndexRebuilder rebuilder,
+            MemtableRebuilder rebuilder,
             Reclaimer reclaimer) {
         this.log = log;
         this.appender = appender;

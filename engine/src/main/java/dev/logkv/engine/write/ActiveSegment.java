@@ -32,10 +32,10 @@ public final class ActiveSegment {
     private static final long SHARES_IN_BUDGET = 64;
 
     /** The longest segment that counts as small, as in a store with little data. */
-    private static final long RESTING_BYTES_MAX = 1 << 20;
+    private static final long SMALL_BYTES_MAX = 1 << 20;
 
     /** Bytes written between segment checks. */
-    private static final long LOOK_BYTES = 16 << 10;
+    private static final long CHECK_BYTES = 16 << 10;
 
     private final WriteLock lock;
     private final Log log;
@@ -52,20 +52,20 @@ public final class ActiveSegment {
     private final MemoryAllocator memory;
     private final Signal sync;
     private final Signal flush;
-    private final Signal merges;
+    private final Signal compaction;
     private final Signal ahead;
 
     /** The segment offset at which the next check is due. */
-    private long lookAt;
+    private long checkAt;
 
     /** Whether the memtable is full, so that the next record must go into a new segment. */
-    private boolean isIndexFull;
+    private boolean isMemtableFull;
 
     /** Whether the compaction task may be asleep, and must be woken at the next write. */
     private boolean isCompactionIdle;
 
     /** Whether the sync task is asleep until the next write. */
-    private boolean isResting;
+    private boolean isSyncIdle;
 
     private long prepareAt;
     private long paceAt;
@@ -80,9 +80,9 @@ public final class ActiveSegment {
      * Takes over the log's active segment .
      *
      * @param lock the write lock
-     * @param sync wakes the sync task at the first write after {@link #rest}
+     * @param sync wakes the sync task at the first write after {@link #enterIdle}
      * @param flush wakes the flush task when a memtable is sealed
-     * @param merges wakes the compaction task at the first write after {@link
+     * @param compaction wakes the compaction task at the first write after {@link
      *     #wakeCompactionAfter}, and when the next segment is due
      * @param ahead triggers the {@link PagePrefaulter}
      */
@@ -102,7 +102,7 @@ public final class ActiveSegment {
             MemoryAllocator memory,
             Signal sync,
             Signal flush,
-            Signal merges,
+            Signal compaction,
             Signal ahead) {
         this.lock = lock;
         this.log = log;
@@ -119,7 +119,7 @@ public final class ActiveSegment {
         this.memory = memory;
         this.sync = sync;
         this.flush = flush;
-        this.merges = merges;
+        this.compaction = compaction;
         this.ahead = ahead;
         this.prepareAt = prepareAt(log.active());
         this.paceAt = log.active().usedBytes() + Throttle.PACE_BYTES;
@@ -131,13 +131,13 @@ public final class ActiveSegment {
      *
      * @param memoryBudget the budget for all memtables of the store, in bytes
      */
-    public static long indexBytesMax(long memoryBudget) {
+    public static long memtableBytesMax(long memoryBudget) {
         return memoryBudget / MEMTABLES_IN_BUDGET;
     }
 
     /** Returns whether the log's started record fits into the segment and its memtable. */
     boolean hasRoom(long now) {
-        return log.hasRoom(now) && !isIndexFull;
+        return log.hasRoom(now) && !isMemtableFull;
     }
 
     /**
@@ -147,7 +147,7 @@ public final class ActiveSegment {
      *     writer must pass the throttle; otherwise 0
      */
     double checkIfDue() {
-        return log.active().usedBytes() >= lookAt ? check() : 0;
+        return log.active().usedBytes() >= checkAt ? check() : 0;
     }
 
     /** Throttles a writer that outpaces the background work. Call it without the write lock. */
@@ -165,28 +165,28 @@ public final class ActiveSegment {
         long syncedWrites = appender.syncedWrites();
         Segment active = log.active();
         long used = active.usedBytes();
-        if (isResting
+        if (isSyncIdle
                 || isCompactionIdle
                 || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
             StackHeadroom.check(); // a half-delivered wake-up would never run its task
         }
         if (isCompactionIdle) {
-            merges.send();
+            compaction.send();
             isCompactionIdle = false;
         }
-        if (isResting) {
+        if (isSyncIdle) {
             sync.send();
-            isResting = false;
+            isSyncIdle = false;
         }
         if (used >= prepareAt) {
             prepareAt = Long.MAX_VALUE;
             supply.expectEntries(memtable.get(), used);
             supply.prepareAhead(syncedWrites > syncedWritesBefore);
             syncedWritesBefore = syncedWrites;
-            merges.send();
+            compaction.send();
         }
         long parts = memory.debt() < 1 ? MEMTABLES_IN_BUDGET : SHARES_IN_BUDGET;
-        isIndexFull =
+        isMemtableFull =
                 memtable.get().memoryBytes() > memoryBudget / parts && memtable.get().entries() > 0;
         double filled = 0;
         if (used >= paceAt) {
@@ -200,7 +200,7 @@ public final class ActiveSegment {
             }
             syncedWritesAhead = syncedWrites;
         }
-        lookAt = Math.min(prepareAt, Math.min(paceAt, used + LOOK_BYTES));
+        checkAt = Math.min(prepareAt, Math.min(paceAt, used + CHECK_BYTES));
         return filled;
     }
 
@@ -208,10 +208,10 @@ public final class ActiveSegment {
      * Makes the next writer wake the sync task. Also drops the pages of a small segment from the
      * process's resident memory; a read quickly faults them in again.
      */
-    void rest() {
-        isResting = true;
-        lookAt = 0;
-        if (log.active().capacity() <= RESTING_BYTES_MAX) {
+    void enterIdle() {
+        isSyncIdle = true;
+        checkAt = 0;
+        if (log.active().capacity() <= SMALL_BYTES_MAX) {
             log.active().unload();
         }
     }
@@ -245,7 +245,7 @@ public final class ActiveSegment {
         try {
             memtable.checkWritable();
             try {
-                roll(Purpose.REST, clock.millis());
+                roll(Purpose.IDLE, clock.millis());
             } catch (LogKVException.OutOfSpace e) {
                 roll(Purpose.FLUSH, clock.millis()); // may use the reserved space
             }
@@ -287,7 +287,7 @@ public final class ActiveSegment {
             if (sealing != SegmentSupply.Sealing.POSSIBLE) {
                 return sealing == SegmentSupply.Sealing.SOON ? Attempt.SOON : Attempt.IMPOSSIBLE;
             }
-            roll(shrinks ? Purpose.REST : Purpose.FLUSH, clock.millis());
+            roll(shrinks ? Purpose.IDLE : Purpose.FLUSH, clock.millis());
             return Attempt.DONE;
         } catch (LogKVException.OutOfSpace e) {
             return Attempt.IMPOSSIBLE; // the next writer gets the error
@@ -307,7 +307,7 @@ public final class ActiveSegment {
         }
         try {
             isCompactionIdle = true;
-            lookAt = 0;
+            checkAt = 0;
             return state.visibleSequence() == sequence;
         } finally {
             lock.unlock();
@@ -338,7 +338,7 @@ public final class ActiveSegment {
     }
 
     private boolean isSmallAndUsed(Segment segment) {
-        return segment.capacity() <= RESTING_BYTES_MAX
+        return segment.capacity() <= SMALL_BYTES_MAX
                 && segment.header().firstSequence() < log.nextSequence();
     }
 
@@ -377,7 +377,7 @@ public final class ActiveSegment {
                     || log.nextSequence() > sequence) {
                 return false;
             }
-            appender.force(); // log readers must get past the end of this segment
+            appender.fsync(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
             LogAnchor anchor = log.nextAfterLoad(sequence + 1);
             Memtable empty = newMemtable(next, anchor);
@@ -420,12 +420,12 @@ public final class ActiveSegment {
         supply.expectEntries(memtable.get(), log.active().usedBytes());
         SegmentSupply.Ready next =
                 supply.take(
-                        purpose == Purpose.FLUSH || purpose == Purpose.REST
+                        purpose == Purpose.FLUSH || purpose == Purpose.IDLE
                                 ? SegmentHeader.BYTES
                                 : log.capacityNeeded(),
                         purpose);
         rollTo(next, now);
-        if (purpose == Purpose.REST) {
+        if (purpose == Purpose.IDLE) {
             sync.send(); // the sync task fsyncs the new header, then sleeps
         }
         rollStallNanosMax = Math.max(rollStallNanosMax, System.nanoTime() - began);
@@ -460,13 +460,13 @@ public final class ActiveSegment {
             throw appender.poison("the new log segment could not be published to readers", t);
         }
         memtable.set(empty);
-        isIndexFull = false;
+        isMemtableFull = false;
         prepareAt = prepareAt(started);
         paceAt = started.usedBytes() + Math.max(0, unpaced);
         aheadAt = started.usedBytes() + Math.max(0, unready);
-        lookAt = 0;
+        checkAt = 0;
         memtable.endChange();
-        throttle.look();
+        throttle.update();
         flush.send();
     }
 

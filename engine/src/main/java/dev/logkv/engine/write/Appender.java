@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * were acknowledged and read. Writes that were acknowledged as durable were fsynced earlier and are
  * safe. Any other failure, and any write that cannot be rolled back, also poisons the log.
  *
- * <p>Callers hold the write lock, except for {@link #force} and {@link #forceSealed}.
+ * <p>Callers hold the write lock, except for {@link #fsync} and {@link #fsyncSealed}.
  */
 public final class Appender {
 
@@ -94,7 +94,7 @@ public final class Appender {
     }
 
     /**
-     * Stages the started record as part of a group, which {@link #forceStaged} ends.
+     * Stages the started record as part of a group, which {@link #fsyncStaged} ends.
      *
      * @return the segment offset of the record's first operation
      * @throws LogKVException.OutOfSpace if the disk is full; the whole group is rolled back
@@ -104,21 +104,21 @@ public final class Appender {
         try {
             return log.stage(operations, nowMillis);
         } catch (Throwable t) {
-            throw takenBackOr("a write to the log failed", t);
+            throw rollBackOrPoison("a write to the log failed", t);
         }
     }
 
     /** Writes and fsyncs the staged group, or rolls it back. Throws like {@link #stage}. */
-    void forceStaged() {
+    void fsyncStaged() {
         try {
             log.writeStaged();
         } catch (Throwable t) {
-            throw takenBackOr("a write could not be synced to disk", t);
+            throw rollBackOrPoison("a write could not be synced to disk", t);
         }
         long bytes = log.unsyncedBytes();
         Recorded event = measures.sync("write");
         try {
-            log.force();
+            log.fsync();
         } catch (Throwable t) {
             throw poison("a write could not be synced to disk", t);
         }
@@ -153,28 +153,28 @@ public final class Appender {
                 scheduler.call(
                         "write",
                         () -> {
-                            force();
+                            fsync();
                             return true;
                         });
             }
             event.ended(log.active().usedBytes() - beforeGroup.usedBytes(), 0);
             return from;
         } catch (Throwable t) {
-            throw takenBackAlone(t);
+            throw rollBackAlone(t);
         }
     }
 
-    private LogKVException takenBackAlone(Throwable cause) {
+    private LogKVException rollBackAlone(Throwable cause) {
         String reason = "a write could not be synced to disk";
         try {
-            return scheduler.call("write", () -> takenBackOr(reason, cause));
+            return scheduler.call("write", () -> rollBackOrPoison(reason, cause));
         } catch (Throwable t) {
             cause.addSuppressed(t);
             return poison(reason, cause);
         }
     }
 
-    private LogKVException takenBackOr(String reason, Throwable cause) {
+    private LogKVException rollBackOrPoison(String reason, Throwable cause) {
         if (!isOutOfSpace(cause, log::tryRoom)) {
             return poison(reason, cause);
         }
@@ -248,11 +248,11 @@ public final class Appender {
      *
      * @throws LogKVException.Io if the fsync fails
      */
-    void force() {
+    void fsync() {
         long bytes = log.unsyncedBytes();
         Recorded event = measures.sync("interval");
         try {
-            log.force();
+            log.fsync();
             syncs.incrementAndGet();
         } catch (Throwable t) {
             throw poison("an fsync of the log failed", t);
@@ -265,10 +265,10 @@ public final class Appender {
      *
      * @throws LogKVException.Io if the fsync fails
      */
-    void forceSealed(Segment segment) {
+    void fsyncSealed(Segment segment) {
         Recorded event = measures.sync("flush");
         try {
-            log.forceSealed(segment);
+            log.fsyncSealed(segment);
         } catch (Throwable t) {
             throw poison("a log segment could not be synced to disk", t);
         }
@@ -300,10 +300,10 @@ public final class Appender {
      */
     void endLog(long nowMillis) throws IOException {
         if (log.unsyncedBytes() > 0) {
-            log.force();
+            log.fsync();
         }
         if (mark(nowMillis)) {
-            log.force();
+            log.fsync();
         }
     }
 

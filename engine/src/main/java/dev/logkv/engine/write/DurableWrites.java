@@ -178,14 +178,14 @@ public final class DurableWrites {
             long from = appender.stage(mutation.operations(), now);
             write.appended(from, log.active().usedBytes(), log.nextSequence() - 1);
         } catch (LogKVException.OutOfSpace e) {
-            takenBack(staged, e);
+            failRolledBack(staged, e);
             throw e;
         }
         staged.add(write);
     }
 
     /** Fails all writes of a group that was rolled back. */
-    private void takenBack(StagedGroup staged, LogKVException.OutOfSpace reason) {
+    private void failRolledBack(StagedGroup staged, LogKVException.OutOfSpace reason) {
         memtable.endChange();
         for (PendingWrite write : staged.writes()) {
             write.appended(0, 0, 0);
@@ -201,7 +201,7 @@ public final class DurableWrites {
         }
         try {
             checkNotReadOnly();
-            appender.forceStaged();
+            appender.fsyncStaged();
             for (PendingWrite write : staged.writes()) {
                 if (!isIndexed(write.lastSequence())) {
                     memtable.index(write.from(), write.to());
@@ -210,7 +210,7 @@ public final class DurableWrites {
             state.publish(log.nextSequence() - 1);
             memtable.endChange();
         } catch (LogKVException.OutOfSpace e) {
-            takenBack(staged, e);
+            failRolledBack(staged, e);
             return;
         } catch (Throwable t) {
             staged.writes().forEach(write -> write.fail(t));

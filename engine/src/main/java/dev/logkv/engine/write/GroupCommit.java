@@ -68,7 +68,7 @@ public final class GroupCommit implements Task {
     private long witnessDueMillis = Long.MAX_VALUE;
 
     /** Whether the task sleeps until the next write, because there is nothing to fsync. */
-    private boolean isResting;
+    private boolean isAsleep;
 
     /**
      * The requests being processed, until all are completed. Volatile, because another thread fails
@@ -130,11 +130,11 @@ public final class GroupCommit implements Task {
         if (own == null) {
             last = commitNow(mutation);
         } else {
-            own.isAtDevice();
+            own.beginSync();
             try {
                 last = commitNow(mutation);
             } finally {
-                own.isDone();
+                own.endSync();
             }
         }
         measures.commits().add(System.nanoTime() - began, 1);
@@ -230,8 +230,8 @@ public final class GroupCommit implements Task {
                             "memory ran out during this write, which may or may not have been stored",
                             null));
         }
-        if (isResting) {
-            isResting = false;
+        if (isAsleep) {
+            isAsleep = false;
             lastSyncMillis = scheduler.millis(); // the new write gets a full interval
         }
         long alone = aloneMillis.get();
@@ -283,15 +283,15 @@ public final class GroupCommit implements Task {
     private void syncNow() {
         lastSyncMillis = scheduler.millis();
         if (owesSync()) {
-            writePath.force();
+            writePath.fsync();
         }
         health.checkWritable();
         boolean isIdle = writePath.unsyncedBytes() == 0;
         if (!isIdle) {
-            writePath.force();
+            writePath.fsync();
         }
         leaveWitness();
-        isResting = isIdle && writePath.rest();
+        isAsleep = isIdle && writePath.enterIdle();
     }
 
     private void leaveWitness() {
@@ -328,7 +328,7 @@ public final class GroupCommit implements Task {
             return Scheduler.UNTIL_WOKEN; // an overdue fsync would stay due forever
         }
         long due = Math.min(syncDueMillis(), witnessDueMillis);
-        return isResting || due == Long.MAX_VALUE
+        return isAsleep || due == Long.MAX_VALUE
                 ? Scheduler.UNTIL_WOKEN
                 : Math.max(1, due - scheduler.millis());
     }

@@ -42,7 +42,8 @@ public final class Reclaimer implements Task {
          *
          * @param stays whether tables point to values in the segment
          */
-        record Index(Memtable memtable, List<Segment> segment, boolean stays) implements Retired {}
+        record FormerMemtable(Memtable memtable, List<Segment> segment, boolean stays)
+                implements Retired {}
 
         record File(OpenTable table) implements Retired {}
 
@@ -103,7 +104,7 @@ public final class Reclaimer implements Task {
 
     /** Retires a memtable that was replaced by a rebuilt one. Its segment stays in use. */
     public void retire(Memtable memtable) {
-        add(new Retired.Index(memtable, List.of(), true));
+        add(new Retired.FormerMemtable(memtable, List.of(), true));
     }
 
     /**
@@ -113,7 +114,7 @@ public final class Reclaimer implements Task {
      * @param stays whether tables point to values in the segment, so that it stays in the value log
      */
     public void retire(Memtable memtable, Segment segment, boolean stays) {
-        add(new Retired.Index(memtable, List.of(segment), stays));
+        add(new Retired.FormerMemtable(memtable, List.of(segment), stays));
     }
 
     /** Retires a value segment that no table points to. The current view may still contain it. */
@@ -199,9 +200,9 @@ public final class Reclaimer implements Task {
         for (View view : state.liveViews()) {
             boolean holds =
                     switch (candidate) {
-                        case Retired.Index index ->
-                                view.holds(index.memtable())
-                                        || index.segment().stream().anyMatch(view::holds);
+                        case Retired.FormerMemtable former ->
+                                view.holds(former.memtable())
+                                        || former.segment().stream().anyMatch(view::holds);
                         case Retired.File file -> view.holds(file.table().table());
                         case Retired.Values values -> view.holds(values.segment());
                     };
@@ -214,13 +215,13 @@ public final class Reclaimer implements Task {
 
     private void release(Retired candidate) throws IOException {
         switch (candidate) {
-            case Retired.Index index -> {
-                index.memtable().close();
-                for (Segment segment : index.segment()) {
-                    forceIfHeld(segment);
+            case Retired.FormerMemtable former -> {
+                former.memtable().close();
+                for (Segment segment : former.segment()) {
+                    fsyncIfHeld(segment);
                     log.release(segment);
                     segment.closeFile(); // an fsync of it may start at any time
-                    if (!index.stays()) {
+                    if (!former.stays()) {
                         segment.close();
                         finish(segment.header().number(), segment.name(), segment.capacity());
                     }
@@ -255,10 +256,10 @@ public final class Reclaimer implements Task {
     }
 
     /** Fsyncs a segment for a hold that was created after the flush. */
-    private void forceIfHeld(Segment segment) {
+    private void fsyncIfHeld(Segment segment) {
         try {
             if (finished.isHeldNow()) {
-                log.forceSealed(segment);
+                log.fsyncSealed(segment);
             }
         } catch (IOException e) {
             // The data is in tables. After a power loss, the hold's consumer would see corruption.
@@ -287,10 +288,10 @@ public final class Reclaimer implements Task {
         for (Retired candidate : waiting()) {
             bytes +=
                     switch (candidate) {
-                        case Retired.Index index ->
-                                index.stays()
+                        case Retired.FormerMemtable former ->
+                                former.stays()
                                         ? 0
-                                        : index.segment().stream()
+                                        : former.segment().stream()
                                                 .mapToLong(Segment::capacity)
                                                 .sum();
                         case Retired.File file -> file.table().table().properties().fileBytes();

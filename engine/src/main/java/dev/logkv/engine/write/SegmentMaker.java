@@ -47,17 +47,17 @@ final class SegmentMaker {
     private final SegmentFactory factory;
     private final MemoryAllocator allocator;
     private final SegmentSupply.Space space;
-    private final long indexBytesMax;
+    private final long memtableBytesMax;
 
     SegmentMaker(
             SegmentFactory factory,
             MemoryAllocator allocator,
             SegmentSupply.Space space,
-            long indexBytesMax) {
+            long memtableBytesMax) {
         this.factory = factory;
         this.allocator = allocator;
         this.space = space;
-        this.indexBytesMax = indexBytesMax;
+        this.memtableBytesMax = memtableBytesMax;
     }
 
     /**
@@ -80,7 +80,7 @@ final class SegmentMaker {
         } catch (LogKVException.OutOfSpace e) {
             long least = Math.max(capacity, space.leastSegmentBytes());
             return switch (purpose) {
-                case WRITES, REST -> throw e;
+                case WRITES, IDLE -> throw e;
                 case DELETIONS ->
                         makeForDeletions(number, least, space.leftByDeletions(least), usual);
                 case RANGE_DELETIONS ->
@@ -128,7 +128,7 @@ final class SegmentMaker {
     private long lengthFor(long capacity, Purpose purpose, Usual usual) throws IOException {
         long length =
                 switch (purpose) {
-                    case REST -> space.sealedSegmentBytes(SegmentSizes.FIRST_BYTES);
+                    case IDLE -> space.sealedSegmentBytes(SegmentSizes.FIRST_BYTES);
                     case FLUSH -> space.sealedSegmentBytes(usual.bytes());
                     case WRITES, DELETIONS, RANGE_DELETIONS -> fullSegmentBytes(usual);
                 };
@@ -179,7 +179,7 @@ final class SegmentMaker {
      * entries' heap memory, and the memtable would count as full while it is nearly empty.
      */
     private long entriesMax(Usual usual) {
-        return MemtableMemory.entriesIn(indexBytesMax, usual.heapBytesPerEntry());
+        return MemtableMemory.entriesIn(memtableBytesMax, usual.heapBytesPerEntry());
     }
 
     private Ready make(long entries, Maker maker) throws IOException {

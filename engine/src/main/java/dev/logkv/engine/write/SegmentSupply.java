@@ -60,7 +60,7 @@ public final class SegmentSupply implements Task {
          * For an idle, compacted or closing store: a short segment with a small memtable is enough.
          * It is a new file, and no earlier one is recycled after it.
          */
-        REST,
+        IDLE,
 
         /**
          * For sealing and flushing the active segment. A tiny segment is enough, and it may use any
@@ -118,7 +118,7 @@ public final class SegmentSupply implements Task {
     private boolean filled;
 
     /** Whether the ready segment is for an idle store, and so no basis for sizing later ones. */
-    private boolean isForRest;
+    private boolean isForIdle;
 
     private long nextNumber;
 
@@ -142,7 +142,7 @@ public final class SegmentSupply implements Task {
      * @param signal wakes this task
      * @param activeNumber the number of the active segment
      * @param activeBytes the length of the active segment
-     * @param indexBytesMax the memory limit of one memtable
+     * @param memtableBytesMax the memory limit of one memtable
      */
     public SegmentSupply(
             SegmentFactory factory,
@@ -155,11 +155,11 @@ public final class SegmentSupply implements Task {
             Measures measures,
             long activeNumber,
             long activeBytes,
-            long indexBytesMax) {
+            long memtableBytesMax) {
         this.factory = factory;
         this.finished = finished;
         this.scheduler = scheduler;
-        this.maker = new SegmentMaker(factory, allocator, space, indexBytesMax);
+        this.maker = new SegmentMaker(factory, allocator, space, memtableBytesMax);
         this.space = space;
         this.spaceWait = spaceWait;
         this.signal = signal;
@@ -225,17 +225,17 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Like {@link #take} for {@link Purpose#REST}, but creates the segment on the calling thread.
+     * Like {@link #take} for {@link Purpose#IDLE}, but creates the segment on the calling thread.
      * Call it on an engine thread, after the task has stopped.
      */
     Ready takeAtClose() throws IOException {
-        Demand own = new Demand(SegmentHeader.BYTES, Purpose.REST, new CompletableFuture<>());
+        Demand own = new Demand(SegmentHeader.BYTES, Purpose.IDLE, new CompletableFuture<>());
         meet(own);
         return Faults.await(scheduler, own.future());
     }
 
     private static boolean fits(Ready prepared, long capacity, Purpose purpose) {
-        return purpose != Purpose.REST && prepared.segment().capacity() >= capacity;
+        return purpose != Purpose.IDLE && prepared.segment().capacity() >= capacity;
     }
 
     private Ready awaitAsWriter(CompletableFuture<Ready> next) {
@@ -299,13 +299,13 @@ public final class SegmentSupply implements Task {
      */
     synchronized void used() {
         if (ready != null
-                && !isForRest
+                && !isForIdle
                 && SegmentMaker.isUsual(ready.segment().capacity(), activeBytes)) {
             activeBytes = Math.max(ready.segment().capacity(), space.leastSegmentBytes());
             finished.wants(activeBytes);
         }
         ready = null;
-        isForRest = false;
+        isForIdle = false;
         nextNumber++;
     }
 
@@ -343,7 +343,7 @@ public final class SegmentSupply implements Task {
                 prepared = null;
                 delete(unfit);
             }
-            if (wanted.purpose() == Purpose.REST) {
+            if (wanted.purpose() == Purpose.IDLE) {
                 finished.stopRecyclingBefore(number);
             }
             Ready met =
@@ -352,8 +352,8 @@ public final class SegmentSupply implements Task {
                             : maker.make(number, wanted.capacity(), wanted.purpose(), usual);
             synchronized (this) {
                 ready = met;
-                isForRest = wanted.purpose() == Purpose.REST;
-                aheadWanted &= !isForRest;
+                isForIdle = wanted.purpose() == Purpose.IDLE;
+                aheadWanted &= !isForIdle;
                 demand = null;
             }
             if (isOfWriter(wanted.purpose())) {
@@ -361,7 +361,7 @@ public final class SegmentSupply implements Task {
             }
             wanted.future().complete(met);
         } catch (LogKVException.OutOfSpace e) {
-            if (wanted.purpose() != Purpose.REST) {
+            if (wanted.purpose() != Purpose.IDLE) {
                 spaceWait.refused(maker.shortage(wanted.capacity(), wanted.purpose(), usual));
             }
             refuse(wanted, e);
@@ -377,7 +377,7 @@ public final class SegmentSupply implements Task {
     }
 
     private static boolean isOfWriter(Purpose purpose) {
-        return purpose != Purpose.FLUSH && purpose != Purpose.REST;
+        return purpose != Purpose.FLUSH && purpose != Purpose.IDLE;
     }
 
     /**

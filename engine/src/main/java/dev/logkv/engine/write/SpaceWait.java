@@ -37,7 +37,7 @@ public final class SpaceWait {
     private final Scheduler scheduler;
     private final Events events;
     private final Measures measures;
-    private final Signal merges;
+    private final Signal compaction;
     private final Duration timeout;
 
     // Guarded by this.
@@ -56,19 +56,19 @@ public final class SpaceWait {
     /**
      * Creates the wait for one store.
      *
-     * @param merges wakes the compaction task to reclaim space
+     * @param compaction wakes the compaction task to reclaim space
      * @param timeout the longest wait of one write
      */
     public SpaceWait(
             Scheduler scheduler,
             Events events,
             Measures measures,
-            Signal merges,
+            Signal compaction,
             Duration timeout) {
         this.scheduler = scheduler;
         this.events = events;
         this.measures = measures;
-        this.merges = merges;
+        this.compaction = compaction;
         this.timeout = timeout;
     }
 
@@ -150,7 +150,7 @@ public final class SpaceWait {
             }
             wait = waiting;
         }
-        merges.send();
+        compaction.send();
         if (wantedBytes() == 0) { // enough is free by now: files were deleted elsewhere
             return !scheduler.await(wait, AGAIN_MILLIS) || wait.join();
         }

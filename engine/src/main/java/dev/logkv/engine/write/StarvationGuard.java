@@ -22,9 +22,9 @@ public final class StarvationGuard {
     private static final long MILLIS_MAX_IN_ALL = 5_000;
 
     /** The polling interval while the end of a turn is unknown. */
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
 
-    private static final long NOT_AT_DEVICE = Long.MAX_VALUE;
+    private static final long NOT_SYNCING = Long.MAX_VALUE;
 
     private final Scheduler scheduler;
     private final Measures measures;
@@ -45,7 +45,7 @@ public final class StarvationGuard {
         private volatile long endMillis = scheduler.millis() + MILLIS_MAX;
 
         /** When the pending synced commit began. Its wait for the disk does not use up the turn. */
-        private volatile long atDeviceMillis = NOT_AT_DEVICE;
+        private volatile long syncBeganMillis = NOT_SYNCING;
 
         private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
         private volatile ReadSet reads;
@@ -62,18 +62,18 @@ public final class StarvationGuard {
         /** Returns whether this turn has timed out, so that other writers no longer wait. */
         public boolean isOver() {
             long now = scheduler.millis();
-            return now >= lastMillis || Math.min(now, atDeviceMillis) >= endMillis;
+            return now >= lastMillis || Math.min(now, syncBeganMillis) >= endMillis;
         }
 
-        /** Pauses this turn's clock for a synced commit, until {@link #isDone}. */
-        void isAtDevice() {
-            atDeviceMillis = scheduler.millis();
+        /** Pauses this turn's clock for a synced commit, until {@link #endSync}. */
+        void beginSync() {
+            syncBeganMillis = scheduler.millis();
         }
 
         @SuppressWarnings("NonAtomicVolatileUpdate") // only the owner writes
-        void isDone() {
-            endMillis += scheduler.millis() - atDeviceMillis;
-            atDeviceMillis = NOT_AT_DEVICE;
+        void endSync() {
+            endMillis += scheduler.millis() - syncBeganMillis;
+            syncBeganMillis = NOT_SYNCING;
         }
 
         @Override
@@ -90,7 +90,7 @@ public final class StarvationGuard {
             try (Stall _ = measures.stall(Cause.PRECEDENCE)) {
                 long left = endMillis - scheduler.millis();
                 while (!scheduler.await(ended, Math.max(1, left)) && !isOver()) {
-                    left = LOOK_MILLIS;
+                    left = POLL_MILLIS;
                 }
             }
         }

@@ -55,7 +55,7 @@ public final class Take implements Mutation {
     @Override
     public void check() {
         precondition.check();
-        try (StoreCursor cursor = readPath.glance(bucket, range)) {
+        try (StoreCursor cursor = readPath.scanUntracked(bucket, range)) {
             Entry first =
                     cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
             taken = first != null && condition.test(first) ? first : null;

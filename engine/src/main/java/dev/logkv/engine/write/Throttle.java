@@ -72,7 +72,7 @@ public final class Throttle {
     private final long memoryBudget;
     private final MemoryAllocator memory;
     private final Duration stallTimeout;
-    private final ToDoubleFunction<View> mergeDebt;
+    private final ToDoubleFunction<View> compactionDebt;
     private final Measures measures;
 
     /** Whether stalls are permanently disabled. Guarded by this. */
@@ -98,7 +98,7 @@ public final class Throttle {
      * @param memoryBudget this store's own budget, in bytes
      * @param memory reports the debt of a budget that several stores share
      * @param stallTimeout the longest that a write may stall
-     * @param mergeDebt computes the compaction debt of a view
+     * @param compactionDebt computes the compaction debt of a view
      */
     public Throttle(
             Scheduler scheduler,
@@ -106,14 +106,14 @@ public final class Throttle {
             long memoryBudget,
             MemoryAllocator memory,
             Duration stallTimeout,
-            ToDoubleFunction<View> mergeDebt,
+            ToDoubleFunction<View> compactionDebt,
             Measures measures) {
         this.scheduler = scheduler;
         this.state = state;
         this.memoryBudget = memoryBudget;
         this.memory = memory;
         this.stallTimeout = stallTimeout;
-        this.mergeDebt = mergeDebt;
+        this.compactionDebt = compactionDebt;
         this.measures = measures;
     }
 
@@ -121,11 +121,11 @@ public final class Throttle {
      * Recomputes the debt from the current view, and starts or ends a stall. Call it after each
      * view change.
      */
-    public void look() {
+    public void update() {
         CompletableFuture<@Nullable Void> released = null;
         synchronized (this) {
             View view = state.view();
-            debt = Math.max(flushDebt(view), mergeDebt.applyAsDouble(view));
+            debt = Math.max(flushDebt(view), compactionDebt.applyAsDouble(view));
             if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
                     stopped = new CompletableFuture<>();
@@ -152,14 +152,14 @@ public final class Throttle {
         synchronized (this) {
             loadStalls++;
         }
-        look();
+        update();
     }
 
     public void endLoadStall() {
         synchronized (this) {
             loadStalls--;
         }
-        look();
+        update();
     }
 
     private boolean isFull(View view) {
@@ -190,7 +190,7 @@ public final class Throttle {
         fail(reason);
     }
 
-    /** Fails the stalled writers, and lifts the stall until the next {@link #look}. */
+    /** Fails the stalled writers, and lifts the stall until the next {@link #update}. */
     public void fail(Throwable reason) {
         CompletableFuture<@Nullable Void> waiting;
         synchronized (this) {

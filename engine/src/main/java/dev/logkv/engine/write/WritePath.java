@@ -38,7 +38,7 @@ public final class WritePath {
      * How many times a buffered write spins for the lock before it parks: a few microseconds in
      * total. Zero on a single processor, where the lock's owner cannot run meanwhile.
      */
-    private static final int LOCK_LOOKS = Runtime.getRuntime().availableProcessors() > 1 ? 100 : 0;
+    private static final int LOCK_SPINS = Runtime.getRuntime().availableProcessors() > 1 ? 100 : 0;
 
     private final WriteLock lock;
     private final Log log;
@@ -112,7 +112,7 @@ public final class WritePath {
         double filled;
         Thread writer = Thread.currentThread();
         try {
-            takeTurn();
+            lockSpinning();
             try {
                 memtable.checkWritable();
                 log.startOperation(kind, bucket, key, value, expiryMillis);
@@ -162,7 +162,7 @@ public final class WritePath {
         long last;
         Thread writer = Thread.currentThread();
         try {
-            takeTurn();
+            lockSpinning();
             try {
                 memtable.checkWritable();
                 mutation.check();
@@ -189,8 +189,8 @@ public final class WritePath {
      * Takes the lock for a buffered write, spinning first. The lock is usually held for less than a
      * microsecond, a fraction of the cost of parking and waking.
      */
-    private void takeTurn() {
-        for (int i = 0; i < LOCK_LOOKS; i++) {
+    private void lockSpinning() {
+        for (int i = 0; i < LOCK_SPINS; i++) {
             if (lock.tryLock()) {
                 return;
             }
@@ -258,13 +258,13 @@ public final class WritePath {
      *
      * @return false if the log has unsynced data, in which case the task must not sleep
      */
-    boolean rest() {
+    boolean enterIdle() {
         lock.lock();
         try {
             if (log.unsyncedBytes() > 0) {
                 return false;
             }
-            active.rest();
+            active.enterIdle();
             return true;
         } finally {
             lock.unlock();
@@ -278,7 +278,7 @@ public final class WritePath {
      */
     public void endLog() throws IOException {
         if (memtable.hasOverflowed()) {
-            log.force(); // no mark: its sequence number is unknown; recovery finds the end
+            log.fsync(); // no mark: its sequence number is unknown; recovery finds the end
             return;
         }
         if (memtable.isInDoubt()) {
@@ -306,14 +306,14 @@ public final class WritePath {
         }
     }
 
-    /** Fsyncs the log, see {@link Appender#force}. */
-    void force() {
-        appender.force();
+    /** Fsyncs the log, see {@link Appender#fsync}. */
+    void fsync() {
+        appender.fsync();
     }
 
-    /** Fsyncs a sealed segment, see {@link Appender#forceSealed}. */
-    public void forceSealed(Segment segment) {
-        appender.forceSealed(segment);
+    /** Fsyncs a sealed segment, see {@link Appender#fsyncSealed}. */
+    public void fsyncSealed(Segment segment) {
+        appender.fsyncSealed(segment);
     }
 
     /** Returns the number of log fsyncs. */

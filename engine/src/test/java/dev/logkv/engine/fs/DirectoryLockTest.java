@@ -218,7 +218,7 @@ class DirectoryLockTest {
             directory.lock();
             StoreFile file = directory.create("a");
             MemorySegment bytes = arena.allocate(8);
-            file.force();
+            file.fsync();
             Files.delete(lockFile);
             assertThatThrownBy(
                             () -> {
@@ -239,12 +239,12 @@ class DirectoryLockTest {
             StoreFile file = directory.create("a");
             MemorySegment bytes = arena.allocate(8);
             file.write(0, bytes);
-            file.force();
+            file.fsync();
             SyncedOutput synced = directory.openSynced("a");
             assertThatThrownBy(
                             () -> {
                                 loss.call();
-                                file.force();
+                                file.fsync();
                             })
                     .hasMessageContaining(message);
 
@@ -254,7 +254,7 @@ class DirectoryLockTest {
                                     () -> file.write(0, bytes),
                                     () -> file.allocate(0, 8),
                                     () -> file.extend(16),
-                                    () -> file.force(bytes),
+                                    () -> file.fsync(bytes),
                                     () -> directory.create("b"),
                                     () -> directory.rename("a", "b"),
                                     () -> directory.delete("a"),

@@ -28,10 +28,10 @@ class DiskFileForceTest {
                 Arena arena = Arena.ofShared()) {
             MemorySegment mapping = file.map(BYTES, true, arena);
             mapping.fill((byte) 1);
-            file.force(mapping.asSlice(5_000, 10_000));
-            file.forceFirst(mapping, 10);
+            file.fsync(mapping.asSlice(5_000, 10_000));
+            file.fsyncFirst(mapping, 10);
             assertThat(mapping.mismatch(arena.allocate(BYTES).fill((byte) 1))).isEqualTo(-1);
-            assertThatThrownBy(() -> file.force(arena.allocate(BYTES)))
+            assertThatThrownBy(() -> file.fsync(arena.allocate(BYTES)))
                     .isInstanceOf(UnsupportedOperationException.class);
         }
     }
@@ -40,19 +40,19 @@ class DiskFileForceTest {
     void force_channelForcesMappings_isLeftToTheChannel() throws IOException {
         try (DiskFile file = create(true);
                 Arena arena = Arena.ofShared()) {
-            file.force(arena.allocate(100));
+            file.fsync(arena.allocate(100));
             assertThat(file.size()).isEqualTo(BYTES);
         }
     }
 
-    private DiskFile create(boolean isMappingForced) throws IOException {
+    private DiskFile create(boolean isMappingSynced) throws IOException {
         FileChannel channel =
                 FileChannel.open(
                         temp.resolve("f"),
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE);
-        DiskFile file = new DiskFile("f", channel, isMappingForced);
+        DiskFile file = new DiskFile("f", channel, isMappingSynced);
         file.allocate(0, BYTES);
         return file;
     }

@@ -64,7 +64,7 @@ class StoreFailureTest extends StoreFailureSuite {
         start(true);
         assertReply("SET key value").isEqualTo("+OK");
         assertReply("SET expiring value PX 1000").isEqualTo("+OK");
-        simulated.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        simulated.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
         assertReply("SET other value")
                 .startsWith("-IOERR ")
                 .contains("could not be synced")
@@ -85,7 +85,7 @@ class StoreFailureTest extends StoreFailureSuite {
         start(true);
         assertReply("CONFIG SET notify-keyspace-events Ex").isEqualTo("+OK");
         assertReply("SET key value PX 1000").isEqualTo("+OK");
-        simulated.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        simulated.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
         assertReply("SET other value").startsWith("-IOERR ");
         try (var subscriber = new RespClient(server.address())) {
             subscriber.run("SUBSCRIBE __keyevent@0__:expired");

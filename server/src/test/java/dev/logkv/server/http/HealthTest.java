@@ -59,7 +59,7 @@ class HealthTest {
                         Arena::allocate);
         try (LogKV store = StoreOpener.open(environment, Path.of("/store"), Options.defaults())) {
             store.put(new byte[1], new byte[1]);
-            files.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+            files.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
             assertThatThrownBy(() -> store.put(new byte[1], new byte[1], Durability.SYNC))
                     .isInstanceOf(LogKVException.class);
 

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param seen fingerprints of the images generated so far, which are not repeated; shared by all
  *     file systems that use these options
  */
-public record CrashOptions(long seed, int imagesMax, ForceReach reach, Set<Long> seen) {
+public record CrashOptions(long seed, int imagesMax, FsyncReach reach, Set<Long> seen) {
 
     public CrashOptions {
         if (imagesMax < 3) {
@@ -22,11 +22,11 @@ public record CrashOptions(long seed, int imagesMax, ForceReach reach, Set<Long>
 
     /** Returns options for a new run with Linux fsync semantics. */
     public static CrashOptions of(long seed, int imagesMax) {
-        return of(seed, imagesMax, ForceReach.STORED);
+        return of(seed, imagesMax, FsyncReach.STORED);
     }
 
     /** Returns options for a new run. */
-    public static CrashOptions of(long seed, int imagesMax, ForceReach reach) {
+    public static CrashOptions of(long seed, int imagesMax, FsyncReach reach) {
         return new CrashOptions(seed, imagesMax, reach, new HashSet<>());
     }
 }

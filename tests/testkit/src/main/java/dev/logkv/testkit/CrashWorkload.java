@@ -19,7 +19,7 @@ import java.util.List;
  */
 public record CrashWorkload(
         String name,
-        ForceReach reach,
+        FsyncReach reach,
         long seed,
         Options options,
         TreeShape shape,
@@ -34,7 +34,7 @@ public record CrashWorkload(
     }
 
     /** Returns this workload with other fsync semantics. */
-    public CrashWorkload on(ForceReach other) {
+    public CrashWorkload on(FsyncReach other) {
         return new CrashWorkload(
                 name, other, seed, options, shape, actions, imagesMax, nestedOneIn, depth);
     }

@@ -26,7 +26,7 @@ public final class CrashWorkloads {
 
     /**
      * Returns all workloads for a seed. Consecutive seeds alternate each workload's {@link
-     * ForceReach}.
+     * FsyncReach}.
      */
     public static List<CrashWorkload> all(long seed) {
         List<CrashWorkload> all = new ArrayList<>(ofTheLog(seed));
@@ -35,7 +35,7 @@ public final class CrashWorkloads {
             all.add(workloads(seed).shrinks());
         }
         for (int i = 0; i < all.size(); i++) {
-            all.set(i, all.get(i).on(ForceReach.inTurn(seed + i)));
+            all.set(i, all.get(i).on(FsyncReach.inTurn(seed + i)));
         }
         return all;
     }

@@ -12,7 +12,7 @@ public enum FileOperation {
     ALLOCATE,
     WRITE,
     READ,
-    FORCE,
+    FSYNC,
     MAP;
 
     /**
@@ -20,7 +20,7 @@ public enum FileOperation {
      */
     boolean isMutating() {
         return switch (this) {
-            case CREATE, RENAME, DELETE, SYNC, EXTEND, ALLOCATE, WRITE, FORCE -> true;
+            case CREATE, RENAME, DELETE, SYNC, EXTEND, ALLOCATE, WRITE, FSYNC -> true;
             case OPEN, LIST, READ, MAP -> false;
         };
     }

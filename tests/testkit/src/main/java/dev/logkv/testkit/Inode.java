@@ -139,7 +139,7 @@ final class Inode {
      * @param from the start of a range that is synced in either case, rounded down to a page
      * @param to the end of that range, rounded up to a page
      */
-    void force(boolean calls, long from, long to) {
+    void fsync(boolean calls, long from, long to) {
         observe();
         long begin = from & -Page.BYTES;
         long end = to > size ? Long.MAX_VALUE : (to + Page.BYTES - 1) & -Page.BYTES;
@@ -147,7 +147,7 @@ final class Inode {
         List<OfFile> left = new ArrayList<>();
         for (OfFile operation : pending) {
             if (operation instanceof Bytes stored && !(calls && stored instanceof Write)) {
-                part(stored, begin, end).forEach(forced -> apply(forced, builder));
+                part(stored, begin, end).forEach(synced -> apply(synced, builder));
                 left.addAll(part(stored, 0, begin));
                 left.addAll(part(stored, end, Long.MAX_VALUE));
             } else if (calls) {
@@ -218,7 +218,7 @@ final class Inode {
      * remain readable until evicted. Length changes are in the file system's journal and stay
      * pending.
      */
-    void failForce() {
+    void failFsync() {
         observe();
         pending.removeIf(operation -> operation instanceof Bytes);
     }

@@ -80,7 +80,7 @@ final class SimulatedDirectory implements Directory {
             @Override
             public void write(long offset, byte[] bytes) throws IOException {
                 file.write(offset, MemorySegment.ofArray(bytes));
-                file.forceCalls();
+                file.fsyncCalls();
             }
 
             @Override

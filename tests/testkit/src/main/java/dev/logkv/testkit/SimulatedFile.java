@@ -121,33 +121,33 @@ final class SimulatedFile implements StoreFile {
     }
 
     @Override
-    public void force() throws IOException {
-        force(true, 0, fs.reach() == ForceReach.STORED ? Long.MAX_VALUE : 0);
+    public void fsync() throws IOException {
+        fsync(true, 0, fs.reach() == FsyncReach.STORED ? Long.MAX_VALUE : 0);
     }
 
     /** Makes write calls durable, but not memory-mapped stores. */
-    void forceCalls() throws IOException {
-        force(true, 0, 0);
+    void fsyncCalls() throws IOException {
+        fsync(true, 0, 0);
     }
 
     @Override
-    public void force(MemorySegment stored) throws IOException {
+    public void fsync(MemorySegment stored) throws IOException {
         long from = offsetOf(stored);
-        if (fs.reach() == ForceReach.STORED) {
-            force();
+        if (fs.reach() == FsyncReach.STORED) {
+            fsync();
         } else {
-            force(true, from, from + stored.byteSize());
+            fsync(true, from, from + stored.byteSize());
         }
     }
 
     @Override
-    public boolean forcesStores() {
-        return fs.reach() == ForceReach.STORED;
+    public boolean fsyncCoversMappings() {
+        return fs.reach() == FsyncReach.STORED;
     }
 
     @Override
-    public void forceFirst(MemorySegment mapping, long bytes) throws IOException {
-        force(false, 0, bytes);
+    public void fsyncFirst(MemorySegment mapping, long bytes) throws IOException {
+        fsync(false, 0, bytes);
     }
 
     private long offsetOf(MemorySegment stored) {
@@ -156,14 +156,14 @@ final class SimulatedFile implements StoreFile {
         }
     }
 
-    private void force(boolean calls, long from, long to) throws IOException {
+    private void fsync(boolean calls, long from, long to) throws IOException {
         synchronized (fs) {
             checkOpen();
-            Faults.Kind fault = fs.begin(FileOperation.FORCE, name);
+            Faults.Kind fault = fs.begin(FileOperation.FSYNC, name);
             if (fault == null) {
-                inode.force(calls, from, to);
+                inode.fsync(calls, from, to);
             } else {
-                inode.failForce();
+                inode.failFsync();
             }
             SimulatedFileSystem.fail(name, fault);
         }

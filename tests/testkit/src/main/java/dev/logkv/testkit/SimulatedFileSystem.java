@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * leave.
  *
  * <p>For each file and directory it keeps the durable state, the current state, and the ordered
- * list of pending operations between the two. {@link dev.logkv.engine.fs.StoreFile#force} makes one
+ * list of pending operations between the two. {@link dev.logkv.engine.fs.StoreFile#fsync} makes one
  * file's content durable, and {@link Directory#sync} one directory's entries. Neither implies the
  * other.
  *
@@ -248,8 +248,8 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     /** Returns the fsync semantics, which are irrelevant if durability is not tracked. */
-    ForceReach reach() {
-        return options == null ? ForceReach.STORED : options.reach();
+    FsyncReach reach() {
+        return options == null ? FsyncReach.STORED : options.reach();
     }
 
     /** Returns the order that the next operation will have. */

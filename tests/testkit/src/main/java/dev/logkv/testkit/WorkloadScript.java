@@ -58,7 +58,7 @@ public final class WorkloadScript {
             String name, Options options, TreeShape shape, int imagesMax, int nestedOneIn) {
         return new CrashWorkload(
                 name,
-                ForceReach.STORED,
+                FsyncReach.STORED,
                 seed,
                 options,
                 shape,

@@ -25,7 +25,7 @@ class CrashImagesTest extends SimulationFixture {
     void force_withoutDirectorySync_mayLoseTheFile() throws IOException {
         StoreFile file = directory.create("f");
         file.write(0, text("data"));
-        file.force();
+        file.fsync();
         assertThat(images().values()).anySatisfy(files -> assertThat(files).isEmpty());
         directory.sync();
         assertThat(images().values())
@@ -56,7 +56,7 @@ class CrashImagesTest extends SimulationFixture {
         durable("f", bytes("old")).close();
         StoreFile next = directory.create("f.tmp");
         next.write(0, text("new"));
-        next.force();
+        next.fsync();
         directory.rename("f.tmp", "f");
         assertThat(contents("f"))
                 .contains(bytes("old"), bytes("new"))
@@ -89,7 +89,7 @@ class CrashImagesTest extends SimulationFixture {
                                                 string(contentOf(files, "a"))
                                                         + string(contentOf(files, "b"))))
                 .contains("00", "01", "10", "11");
-        a.force();
+        a.fsync();
         assertThat(images().values())
                 .allSatisfy(files -> assertThat(contentOf(files, "a")).containsExactly('1'));
     }
@@ -123,7 +123,7 @@ class CrashImagesTest extends SimulationFixture {
         directory.sync();
         file.write(0, MemorySegment.ofArray(filled(1000, 1)));
         assertThat(contents("new")).contains(filled(1000, 1), filled(1000, 0), filled(1000, 9));
-        file.force();
+        file.fsync();
         assertThat(contents("new")).containsOnly(filled(1000, 1));
     }
 
@@ -135,7 +135,7 @@ class CrashImagesTest extends SimulationFixture {
             file.write(4000, MemorySegment.ofArray(filled(200, 1))); // crosses a page boundary
             set(mapping, 0, 1);
             set(mapping, 8192, 1);
-            file.forceFirst(mapping, 10);
+            file.fsyncFirst(mapping, 10);
             Set<String> states =
                     contents("f").stream()
                             .map(content -> "" + content[0] + content[4000] + content[8192])
@@ -166,7 +166,7 @@ class CrashImagesTest extends SimulationFixture {
             assertThat(contents("f"))
                     .anyMatch(content -> content[4096] == 1 && content[4096 + 512] == 0)
                     .anyMatch(content -> content[4096] == 0 && content[4096 + 512] == 1);
-            file.force();
+            file.fsync();
             assertThat(contents("f")).allMatch(content -> content[0] == 1 && content[8704] == 1);
         }
     }
@@ -237,9 +237,9 @@ class CrashImagesTest extends SimulationFixture {
     void force_fails_nextSucceedsAndTheBytesAreGone() throws IOException {
         StoreFile file = durable("f", filled(4096, 0));
         file.write(0, text("lost"));
-        fs.faults().failOnce(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
-        assertThat(catchThrowable(file::force)).isInstanceOf(IOException.class);
-        file.force();
+        fs.faults().failOnce(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
+        assertThat(catchThrowable(file::fsync)).isInstanceOf(IOException.class);
+        file.fsync();
         assertThat(contents("f")).anyMatch(content -> content[0] == 0);
         byte[] read = new byte[4];
         file.read(0, MemorySegment.ofArray(read));
@@ -278,7 +278,7 @@ class CrashImagesTest extends SimulationFixture {
             file.allocate(0, 100);
             file.write(0, text("x"));
             file.read(0, MemorySegment.ofArray(new byte[1]));
-            file.force();
+            file.fsync();
         }
         directory.rename("f", "g");
         directory.sync();

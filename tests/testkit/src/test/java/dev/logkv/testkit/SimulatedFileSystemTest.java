@@ -25,7 +25,7 @@ class SimulatedFileSystemTest extends SimulationFixture {
         fs.faults().failOnce(Set.of(FileOperation.WRITE), ".*\\.log", 2, Faults.Kind.IO_ERROR);
         log.write(0, text("a"));
         table.write(0, text("b"));
-        log.force();
+        log.fsync();
         assertThatThrownBy(() -> log.write(1, text("c")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("Input/output error");
@@ -143,7 +143,7 @@ class SimulatedFileSystemTest extends SimulationFixture {
     void count_calls_byKind() throws IOException {
         durable("f", bytes("x")).close();
         assertThat(fs.count(FileOperation.WRITE)).isEqualTo(1);
-        assertThat(fs.count(FileOperation.FORCE)).isEqualTo(1);
+        assertThat(fs.count(FileOperation.FSYNC)).isEqualTo(1);
         assertThat(fs.count(FileOperation.SYNC)).isEqualTo(1);
         assertThat(fs.count(FileOperation.MAP)).isZero();
     }

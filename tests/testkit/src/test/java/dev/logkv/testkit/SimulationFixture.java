@@ -30,7 +30,7 @@ abstract class SimulationFixture {
     final StoreFile durable(String name, byte[] content) throws IOException {
         StoreFile file = directory.create(name);
         file.write(0, MemorySegment.ofArray(content));
-        file.force();
+        file.fsync();
         directory.sync();
         return file;
     }

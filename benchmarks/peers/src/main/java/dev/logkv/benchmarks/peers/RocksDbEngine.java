@@ -45,8 +45,8 @@ class RocksDbEngine implements Engine {
                     "rocksdb.compaction-pending",
                     "rocksdb.num-running-compactions");
 
-    private static final long LOOK_NANOS = 20_000_000;
-    private static final int LOOKS_AT_REST = 5;
+    private static final long POLL_NANOS = 20_000_000;
+    private static final int IDLE_POLLS = 5;
 
     /** The native objects to close, newest first. */
     private final Deque<AutoCloseable> natives = new ArrayDeque<>();
@@ -231,20 +231,20 @@ class RocksDbEngine implements Engine {
 
     @Override
     public double watchSeconds() {
-        return LOOKS_AT_REST * LOOK_NANOS / 1e9;
+        return IDLE_POLLS * POLL_NANOS / 1e9;
     }
 
     @Override
     public void settle() {
-        int atRest = 0;
+        int idle = 0;
         try {
-            while (atRest < LOOKS_AT_REST) {
+            while (idle < IDLE_POLLS) {
                 boolean working = false;
                 for (String property : WORK) {
                     working |= db.getLongProperty(property) > 0;
                 }
-                atRest = working ? 0 : atRest + 1;
-                LockSupport.parkNanos(LOOK_NANOS);
+                idle = working ? 0 : idle + 1;
+                LockSupport.parkNanos(POLL_NANOS);
             }
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);

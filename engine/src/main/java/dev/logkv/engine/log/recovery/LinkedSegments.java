@@ -86,7 +86,7 @@ final class LinkedSegments {
                 copy.write(from, MemorySegment.ofArray(read(linked, from, (int) (end - from))));
                 end = from;
             }
-            copy.force();
+            copy.fsync();
         }
     }
 

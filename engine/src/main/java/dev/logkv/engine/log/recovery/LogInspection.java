@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogInspection {
 
     /** The first invalid bytes in the log: a torn tail or corruption. */
-    record Damage(SegmentImage image, long offset, long position, String reason) {}
+    record InvalidBytes(SegmentImage image, long offset, long position, String reason) {}
 
     /** A scanned segment, with its scanner positioned after the last valid record. */
     record Scanned(SegmentImage image, SegmentHeader header, RecordScanner scanner) {
@@ -60,7 +60,7 @@ public final class LogInspection {
     private final LogSink sink;
     private final List<Scanned> scanned = new ArrayList<>();
     private @Nullable SegmentImage blank;
-    private @Nullable Damage damage;
+    private @Nullable InvalidBytes corruption;
     private long durablePosition;
 
     private LogInspection(List<SegmentImage> images, UUID storeId, LogAnchor anchor, LogSink sink) {
@@ -110,7 +110,7 @@ public final class LogInspection {
     }
 
     private void read() throws IOException {
-        for (int i = 0; i < images.size() && damage == null; i++) {
+        for (int i = 0; i < images.size() && corruption == null; i++) {
             SegmentImage image = images.get(i);
             boolean last = i == images.size() - 1;
             if (last && i > 0 && image.isBlank() && !holdsRecords(image)) {
@@ -119,14 +119,14 @@ public final class LogInspection {
                 readSegment(image);
             }
         }
-        if (damage == null) {
+        if (corruption == null) {
             checkEnd(scanned.getLast());
         }
         for (Scanned segment : scanned) {
             durablePosition = Math.max(durablePosition, segment.scanner().durablePosition());
         }
-        if (damage != null) {
-            judge(damage);
+        if (corruption != null) {
+            checkNotDurable(corruption);
         }
     }
 
@@ -145,7 +145,7 @@ public final class LogInspection {
     private void readSegment(SegmentImage image) throws IOException {
         SegmentHeader header = headerOf(image);
         if (header == null) {
-            headerIsDamaged(image);
+            headerIsCorrupt(image);
             return;
         }
         if (!scanned.isEmpty() && !continues(header, scanned.getLast())) {
@@ -185,7 +185,7 @@ public final class LogInspection {
         return header;
     }
 
-    private void headerIsDamaged(SegmentImage image) throws IOException {
+    private void headerIsCorrupt(SegmentImage image) throws IOException {
         if (anchor.equals(LogAnchor.FIRST) && scanned.isEmpty()) {
             // The first segment's header was durable before the store was first opened.
             SegmentHeader unexpected = image.header();
@@ -195,9 +195,9 @@ public final class LogInspection {
             // A bad header must not hide invalid bytes in the previous segment, or their witnesses.
             checkEnd(scanned.getLast());
         }
-        if (damage == null) {
-            damage =
-                    new Damage(
+        if (corruption == null) {
+            corruption =
+                    new InvalidBytes(
                             image,
                             0,
                             scanned.isEmpty()
@@ -224,8 +224,8 @@ public final class LogInspection {
         RecordScanner end = previous.scanner();
         if (header.previousNumber() == previous.header().number()
                 && header.previousBytes() > end.end()) {
-            damage =
-                    damageAtEnd(
+            corruption =
+                    invalidAtEnd(
                             previous, end.stop() + ", but the log continues in the next segment");
             return false;
         }
@@ -253,9 +253,9 @@ public final class LogInspection {
     private void checkEnd(Scanned last) throws IOException {
         RecordScanner scanner = last.scanner();
         if (!scanner.stoppedAtBlank()) {
-            damage = damageAtEnd(last, scanner.stop());
+            corruption = invalidAtEnd(last, scanner.stop());
         } else if (isFollowed(last)) {
-            damage = damageAtEnd(last, "there is no record here, but another one follows");
+            corruption = invalidAtEnd(last, "there is no record here, but another one follows");
         }
     }
 
@@ -275,40 +275,41 @@ public final class LogInspection {
         return isFollowed;
     }
 
-    private static Damage damageAtEnd(Scanned segment, String reason) {
-        return new Damage(segment.image(), segment.scanner().end(), segment.endPosition(), reason);
+    private static InvalidBytes invalidAtEnd(Scanned segment, String reason) {
+        return new InvalidBytes(
+                segment.image(), segment.scanner().end(), segment.endPosition(), reason);
     }
 
     /** Searches for a witness, and throws if the invalid bytes were durable. */
-    private void judge(Damage damage) throws IOException {
+    private void checkNotDurable(InvalidBytes corruption) throws IOException {
         if (!scanned.isEmpty()) {
             isFollowed(scanned.getLast()); // throws for a file recycled during a copy
         }
         long witnessed = durablePosition;
         for (SegmentImage image : images) {
-            if (image.number() >= damage.image().number()) {
-                witnessed = Math.max(witnessed, witness(image, damage));
+            if (image.number() >= corruption.image().number()) {
+                witnessed = Math.max(witnessed, witness(image, corruption));
             }
         }
-        if (witnessed > damage.position()) {
+        if (witnessed > corruption.position()) {
             throw new LogKVException.Corruption(
-                    damage.image().name(),
-                    damage.offset(),
+                    corruption.image().name(),
+                    corruption.offset(),
                     "%s. These bytes were durable: a later record says that the log was synced up to"
-                                    .formatted(damage.reason())
+                                    .formatted(corruption.reason())
                             + " position %s, and the corruption is at position %s. Nothing was changed"
-                                    .formatted(witnessed, damage.position()));
+                                    .formatted(witnessed, corruption.position()));
         }
     }
 
-    private long witness(SegmentImage image, Damage damage) throws IOException {
+    private long witness(SegmentImage image, InvalidBytes corruption) throws IOException {
         SegmentHeader header = headerOf(image);
         if (header == null) {
             // The segment's base position is unknown, but it is not before the invalid bytes.
-            header = assumedHeader(image, damage.position());
+            header = assumedHeader(image, corruption.position());
         }
         RecordScanner scanner = new RecordScanner(image, header);
-        return scanner.durablePositionAnywhere(damage.position());
+        return scanner.durablePositionAnywhere(corruption.position());
     }
 
     private SegmentHeader assumedHeader(SegmentImage image, long basePosition) {
@@ -330,8 +331,8 @@ public final class LogInspection {
     }
 
     /** Returns where the log has to be truncated, or null if it has no torn tail. */
-    @Nullable Damage damage() {
-        return damage;
+    @Nullable InvalidBytes corruption() {
+        return corruption;
     }
 
     /**
@@ -339,12 +340,13 @@ public final class LogInspection {
      * blank.
      */
     public Event.@Nullable TailCut cut() throws IOException {
-        if (damage == null) {
+        if (corruption == null) {
             return null;
         }
         for (SegmentImage image : images) {
             if (!image.isBlank()) {
-                return new Event.TailCut(damage.image().name(), damage.offset(), damage.reason());
+                return new Event.TailCut(
+                        corruption.image().name(), corruption.offset(), corruption.reason());
             }
         }
         return null;

@@ -71,10 +71,10 @@ final class TornTailRepair {
      * @param obsolete the file names of segments before the anchor
      */
     RecoveredLog repair(List<String> obsolete) throws IOException {
-        LogInspection.Damage damage = inspection.damage();
+        LogInspection.InvalidBytes corruption = inspection.corruption();
         Event.TailCut cut = inspection.cut();
         List<LogInspection.Scanned> whole = inspection.segments();
-        if (damage != null) {
+        if (corruption != null) {
             whole = whole.isEmpty() ? List.of(startAgain()) : cutBehind(whole);
         }
         LogInspection.Scanned last = whole.getLast();
@@ -130,7 +130,7 @@ final class TornTailRepair {
                     .equals(LogAnchor.FIRST)) { // a repaired store has synced its name
                 nameAgain(last.header().number());
             }
-        } else if (inspection.damage() == null) { // otherwise the truncation has deleted it
+        } else if (inspection.corruption() == null) { // otherwise the truncation has deleted it
             discard(inspection.blank());
         }
     }
@@ -223,7 +223,7 @@ final class TornTailRepair {
             }
         }
         // The whole mapping: an earlier process may have left unsynced mmap writes anywhere.
-        image.file().force(image.bytes());
+        image.file().fsync(image.bytes());
     }
 
     /**

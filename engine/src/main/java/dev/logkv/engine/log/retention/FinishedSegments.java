@@ -51,7 +51,7 @@ public final class FinishedSegments {
     record Finished(long number, String name, long bytes, long sinceMillis) {}
 
     /** Interval between rereads of the holds while files are kept for them. */
-    private static final long LOOK_MILLIS = 10_000;
+    private static final long POLL_MILLIS = 10_000;
 
     private final Directory directory;
     private final long freeSpaceFloor;
@@ -113,7 +113,7 @@ public final class FinishedSegments {
     /** Rereads the holds and returns whether there are any, or true if they cannot be read. */
     public boolean isHeldNow() {
         try {
-            return !holds.look().isEmpty();
+            return !holds.read().isEmpty();
         } catch (IOException e) {
             return true; // the error recurs before any file is released
         }
@@ -236,7 +236,7 @@ public final class FinishedSegments {
             }
             loads.segmentGone(file.number(), nowMillis);
         }
-        dueMillis = finished.isEmpty() ? NEVER : nowMillis + LOOK_MILLIS;
+        dueMillis = finished.isEmpty() ? NEVER : nowMillis + POLL_MILLIS;
         return null;
     }
 
@@ -280,7 +280,7 @@ public final class FinishedSegments {
 
     /** Returns the number of the oldest segment that any hold keeps. */
     private long firstKept(long nowMillis) throws IOException {
-        return finished.isEmpty() ? Long.MAX_VALUE : firstKept(holds.look(), nowMillis);
+        return finished.isEmpty() ? Long.MAX_VALUE : firstKept(holds.read(), nowMillis);
     }
 
     private long firstKept(List<Hold> held, long nowMillis) throws IOException {
@@ -385,7 +385,7 @@ public final class FinishedSegments {
         if (taken == null) {
             return null;
         }
-        List<Hold> held = holds.look();
+        List<Hold> held = holds.read();
         spare = null;
         finished.put(taken.number(), taken);
         if (firstKept(held, spareSinceMillis) <= taken.number()) {
@@ -428,14 +428,14 @@ public final class FinishedSegments {
                     directory.delete(taken.name());
                 }
             } catch (IOException e) {
-                takeBack(taken, e);
+                restoreSpare(taken, e);
                 throw e;
             }
         }
     }
 
     /** Restores a spare that could not be recycled or deleted, so that it is retried. */
-    synchronized void takeBack(Finished taken, IOException failure) {
+    synchronized void restoreSpare(Finished taken, IOException failure) {
         if (spare == null) {
             Cleanup.after(
                     failure, () -> spare = directory.list().contains(taken.name()) ? taken : null);

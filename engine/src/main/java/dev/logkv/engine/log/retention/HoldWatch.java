@@ -25,7 +25,7 @@ final class HoldWatch {
     private final Consumer<String> faults;
 
     /** Names of the unreadable holds that were already reported. Guarded by this. */
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> reported = new HashSet<>();
 
     private volatile boolean isHeld;
 
@@ -40,18 +40,18 @@ final class HoldWatch {
     }
 
     /** Reads all holds except markers. */
-    synchronized List<Hold> look() throws IOException {
+    synchronized List<Hold> read() throws IOException {
         List<Hold> found = new ArrayList<>();
         for (String name : holds.names()) {
             try {
                 Hold hold = holds.read(name);
                 if (hold != null && !hold.isMarker()) {
                     found.add(hold);
-                    told.remove(name);
+                    reported.remove(name);
                 }
             } catch (IOException | LogKVException e) {
                 found.add(Hold.create(name, Hold.NO_BRANCH, Hold.NO_BRANCH, BEGINNING, 0));
-                if (told.add(name)) {
+                if (reported.add(name)) {
                     faults.accept(
                             "the hold '%s' cannot be read, so the log is kept up to the default size and age limits; recreate the hold or delete its file. %s"
                                     .formatted(
@@ -68,7 +68,7 @@ final class HoldWatch {
         return found;
     }
 
-    /** Returns whether the last {@link #look} found any hold. */
+    /** Returns whether the last {@link #read} found any hold. */
     boolean isHeld() {
         return isHeld;
     }

@@ -72,7 +72,7 @@ public final class Holds {
         try {
             try (StoreFile file = directory.create(unfinished)) {
                 file.write(0, MemorySegment.ofArray(HoldFormat.toBytes(hold)));
-                file.force();
+                file.fsync();
             }
             directory.rename(unfinished, HoldFiles.name(hold.name()));
         } catch (Throwable failure) {

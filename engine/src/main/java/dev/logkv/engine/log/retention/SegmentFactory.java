@@ -102,7 +102,7 @@ public final class SegmentFactory {
             }
             return recycle(spare, number);
         } catch (IOException e) {
-            finished.takeBack(spare, e);
+            finished.restoreSpare(spare, e);
             throw e;
         }
     }
@@ -135,7 +135,7 @@ public final class SegmentFactory {
         header.write(bytes);
         try (StoreFile file = directory.create(SegmentFiles.name(header.number()))) {
             file.write(0, bytes);
-            file.force();
+            file.fsync();
         }
     }
 
@@ -180,7 +180,7 @@ public final class SegmentFactory {
             }
             MemorySegment bytes = file.map(capacity, true, arena);
             header.accept(bytes);
-            file.force(bytes.asSlice(0, SegmentHeader.BYTES));
+            file.fsync(bytes.asSlice(0, SegmentHeader.BYTES));
             directory.rename(unfinished, SegmentFiles.name(number));
             name = SegmentFiles.name(number);
             directory.sync();
@@ -207,7 +207,7 @@ public final class SegmentFactory {
         try {
             MemorySegment bytes = file.map(kept.bytes(), true, arena);
             writeRecycled(file, number);
-            file.forceFirst(bytes, SegmentHeader.BYTES);
+            file.fsyncFirst(bytes, SegmentHeader.BYTES);
             directory.rename(name, SegmentFiles.name(number));
             name = SegmentFiles.name(number);
             directory.sync();

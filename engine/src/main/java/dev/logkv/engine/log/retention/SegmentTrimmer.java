@@ -89,7 +89,7 @@ public final class SegmentTrimmer {
                     }
                     copy.write(at, piece);
                 }
-                copy.force();
+                copy.fsync();
             }
             return true;
         }

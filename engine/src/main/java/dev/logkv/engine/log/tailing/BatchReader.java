@@ -132,7 +132,7 @@ public final class BatchReader implements AutoCloseable {
     private void syncTo(long limit) throws IOException {
         long end = lastBatchEnd(limit);
         for (long number = batches.number(); number <= ahead.number(); number++) {
-            files.force(number);
+            files.fsync(number);
         }
         durableTo(end);
         tailPosition = 0;
@@ -168,11 +168,11 @@ public final class BatchReader implements AutoCloseable {
             } else if (batches.isBeforeLoad()) {
                 return false;
             } else if (!batches.record().stoppedAtBlank()) {
-                throw batches.damage(batches.record().stop());
+                throw batches.corruption(batches.record().stop());
             } else if (durablePosition == Long.MAX_VALUE) {
                 return false;
             } else if (batches.endPosition() < durablePosition) {
-                throw batches.damage("there is no record, but the log was durable here");
+                throw batches.corruption("there is no record, but the log was durable here");
             }
         }
         return false;
@@ -191,7 +191,7 @@ public final class BatchReader implements AutoCloseable {
             return true; // a load flushes the log before it
         }
         ahead.moveTo(batches.position());
-        while (ahead.next() || isWholeByNow()) {
+        while (ahead.next() || isIntactByNow()) {
             durablePosition = Math.max(durablePosition, ahead.record().durablePosition());
             if (durablePosition > batches.endPosition()) {
                 return true;
@@ -261,7 +261,7 @@ public final class BatchReader implements AutoCloseable {
      * written is complete by the time a witness for it exists; one that is still invalid is
      * corrupt.
      */
-    private boolean isWholeByNow() throws IOException {
+    private boolean isIntactByNow() throws IOException {
         if (ahead.record().stoppedAtBlank()) {
             stuckPosition = -1;
         } else if (stuckPosition != ahead.endPosition()) {
@@ -270,7 +270,7 @@ public final class BatchReader implements AutoCloseable {
             if (ahead.next()) {
                 return true;
             }
-            throw ahead.damage(ahead.record().stop());
+            throw ahead.corruption(ahead.record().stop());
         }
         return false;
     }

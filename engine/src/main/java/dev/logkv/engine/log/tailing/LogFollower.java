@@ -56,7 +56,7 @@ public final class LogFollower implements AutoCloseable {
     private final List<Followed> followed = new ArrayList<>();
 
     /** Whether the first segment had no intact header yet. */
-    private boolean isUnbegun;
+    private boolean lacksHeader;
 
     /** Offset of the last record that was read in the last segment, or 0. */
     private long lastRecord;
@@ -72,7 +72,7 @@ public final class LogFollower implements AutoCloseable {
      * Reads a log up to its current end.
      *
      * @param nowMillis the creation time to assume for a segment that has no header yet
-     * @param sink receives all records, including those that {@link #readOn} finds later
+     * @param sink receives all records, including those that {@link #catchUp} finds later
      * @throws LogKVException.Corruption if a file is missing or corrupt. With a live writer, this
      *     may only mean that the anchor has advanced
      */
@@ -82,7 +82,7 @@ public final class LogFollower implements AutoCloseable {
         LogFollower follower = new LogFollower(directory, storeId, anchor, sink);
         try {
             follower.begin(nowMillis);
-            follower.readOn();
+            follower.catchUp();
             follower.checkEnd();
             return follower;
         } catch (Throwable failure) {
@@ -100,7 +100,7 @@ public final class LogFollower implements AutoCloseable {
             if (image.hasIntactHeader()) {
                 add(image, anchor);
             } else {
-                addUnbegun(image, nowMillis);
+                addWithoutHeader(image, nowMillis);
             }
         } catch (Throwable failure) {
             Cleanup.after(failure, image::close);
@@ -109,8 +109,8 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /** Substitutes an empty segment, since the anchor can be durable before the header is. */
-    private void addUnbegun(SegmentImage image, long nowMillis) throws IOException {
-        isUnbegun = true;
+    private void addWithoutHeader(SegmentImage image, long nowMillis) throws IOException {
+        lacksHeader = true;
         SegmentHeader header = anchor.header(storeId, nowMillis, image.bytes().byteSize());
         MemorySegment bytes =
                 image.arena().allocate(SegmentHeader.BYTES + RecordFormat.HEADER_BYTES, Long.BYTES);
@@ -180,14 +180,14 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Returns whether {@link #readOn} continues the log that now starts at the given anchor. If
+     * Returns whether {@link #catchUp} continues the log that now starts at the given anchor. If
      * not, the anchor has passed this follower or the files were replaced, and the log has to be
      * reopened.
      */
     public boolean continues(LogAnchor first) throws IOException {
         List<Followed> needed =
                 followed.stream().filter(one -> one.header().number() >= first.number()).toList();
-        if (isUnbegun
+        if (lacksHeader
                 || needed.isEmpty()
                 || !LogAnchor.at(needed.getFirst().header()).equals(first)) {
             return false;
@@ -211,7 +211,7 @@ public final class LogFollower implements AutoCloseable {
     public boolean leadsTo(LogAnchor first) throws IOException {
         Followed last = followed.getLast();
         MemorySegment bytes = last.segment().bytes();
-        if (isUnbegun
+        if (lacksHeader
                 || first.number() != last.header().number() + 1
                 || first.previousBytes() > bytes.byteSize()) {
             return false;
@@ -248,8 +248,8 @@ public final class LogFollower implements AutoCloseable {
      * @return whether there were new records or segments
      * @throws LogKVException.Corruption as for {@link #open}
      */
-    public boolean readOn() throws IOException {
-        if (isUnbegun) {
+    public boolean catchUp() throws IOException {
+        if (lacksHeader) {
             return false;
         }
         boolean found = readLast();
@@ -297,15 +297,15 @@ public final class LogFollower implements AutoCloseable {
     /** Checks a suspicious end of the log, and throws if it is corruption. */
     private void checkEnd() throws IOException {
         while (isDoubtful()) {
-            if (readOn()) {
+            if (catchUp()) {
                 return; // a live writer has appended in the meantime
             }
-            LogKVException.Corruption damage = inspect();
-            if (damage == null) {
+            LogKVException.Corruption corruption = inspect();
+            if (corruption == null) {
                 return;
             }
-            if (!readOn()) {
-                throw damage;
+            if (!catchUp()) {
+                throw corruption;
             }
         }
     }
@@ -313,7 +313,7 @@ public final class LogFollower implements AutoCloseable {
     private boolean isDoubtful() throws IOException {
         Followed last = followed.getLast();
         RecordScanner scanner = last.scanner();
-        return isUnbegun
+        return lacksHeader
                 || !scanner.stoppedAtBlank()
                 || last.tailer().following() != null
                 || (!scanner.isZeroToLimit() && scanner.isFollowed());

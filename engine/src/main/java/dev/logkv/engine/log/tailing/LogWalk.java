@@ -258,7 +258,7 @@ final class LogWalk implements AutoCloseable {
         }
         LogPosition later = LogGap.resume(files, position());
         if (later.segment() == number()) {
-            throw damage(SegmentFiles.name(number() + 1), 0, "invalid segment header");
+            throw corruption(SegmentFiles.name(number() + 1), 0, "invalid segment header");
         }
         replace(open(later));
         return true;
@@ -297,7 +297,7 @@ final class LogWalk implements AutoCloseable {
     private void checkEnd(SegmentHeader next) throws IOException {
         RecordScanner end = tailer.scanner();
         if (end.end() != next.previousBytes()) {
-            throw damage(
+            throw corruption(
                     "%s, but the next segment's header says that this one ends at offset %s"
                             .formatted(end.stop(), next.previousBytes()));
         }
@@ -305,7 +305,7 @@ final class LogWalk implements AutoCloseable {
         if (!continues
                 || next.basePosition() != endPosition()
                 || (isChained && next.previousChecksum() != end.lastChecksum())) {
-            throw damage(
+            throw corruption(
                     SegmentFiles.name(next.number()),
                     0,
                     "it does not continue %s, which ends at offset %s"
@@ -326,15 +326,15 @@ final class LogWalk implements AutoCloseable {
     }
 
     /** Reports invalid bytes at the current position, like the method below. */
-    IOException damage(String reason) throws IOException {
-        return damage(SegmentFiles.name(number()), tailer.scanner().end(), reason);
+    IOException corruption(String reason) throws IOException {
+        return corruption(SegmentFiles.name(number()), tailer.scanner().end(), reason);
     }
 
     /**
      * Returns a {@link LogGap} if the segment was released, since recycling also invalidates bytes.
      * Otherwise throws {@link LogKVException.Corruption}.
      */
-    private IOException damage(String file, long offset, String reason) throws IOException {
+    private IOException corruption(String file, long offset, String reason) throws IOException {
         LogGap gap = LogGap.after(files, position());
         if (gap != null) {
             return gap;

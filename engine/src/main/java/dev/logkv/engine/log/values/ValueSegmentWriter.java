@@ -144,7 +144,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
                     .write(header);
             file.write(0, header);
         }
-        file.force();
+        file.fsync();
         finished = true;
         return fileBytes;
     }

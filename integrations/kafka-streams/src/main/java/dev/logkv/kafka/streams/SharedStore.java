@@ -38,13 +38,13 @@ final class SharedStore {
     private static final long CLEANING_SECONDS = 60;
 
     /** Up to this log size in bytes, recovery is faster than a flush. */
-    private static final long LOG_BYTES_AT_REST = 1 << 20;
+    private static final long IDLE_LOG_BYTES = 1 << 20;
 
     /**
      * The longest use that counts as a startup probe; see {@link #staysOpen}. A probe takes
      * milliseconds, but longer in a cold JVM.
      */
-    private static final long LOOK_NANOS_MAX = 5_000_000_000L;
+    private static final long POLL_NANOS_MAX = 5_000_000_000L;
 
     /** How long the store stays open after a startup probe. */
     private static final long OPEN_SECONDS = 10;
@@ -162,7 +162,7 @@ final class SharedStore {
      * seconds if it was used only briefly and little was written.
      */
     private boolean staysOpen() {
-        if (System.nanoTime() - usedSinceNanos > LOOK_NANOS_MAX || !isLogLeft()) {
+        if (System.nanoTime() - usedSinceNanos > POLL_NANOS_MAX || !isLogLeft()) {
             return false;
         }
         try {
@@ -180,8 +180,8 @@ final class SharedStore {
     private boolean isLogLeft() {
         try {
             Stats stats = store.stats();
-            return stats.logBytes() > LOG_BYTES_AT_REST
-                    && stats.tree().appendedBytes() <= LOG_BYTES_AT_REST;
+            return stats.logBytes() > IDLE_LOG_BYTES
+                    && stats.tree().appendedBytes() <= IDLE_LOG_BYTES;
         } catch (LogKVException e) {
             return false; // the directory is gone
         }
@@ -210,7 +210,7 @@ final class SharedStore {
         cleaner.shutdown();
         try {
             // Flush, or the next open would have to replay the log.
-            if (store.stats().logBytes() > LOG_BYTES_AT_REST) {
+            if (store.stats().logBytes() > IDLE_LOG_BYTES) {
                 store.flush();
             }
         } catch (LogKVException e) {

@@ -96,13 +96,13 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
         return LogAnchor.at(log.active().header());
     }
 
-    void force() throws IOException {
-        log.force();
+    void fsync() throws IOException {
+        log.fsync();
     }
 
     /** Syncs a sealed segment, like a flush that leaves values in it. */
-    void forceSealed(Segment segment) throws IOException {
-        log.forceSealed(segment);
+    void fsyncSealed(Segment segment) throws IOException {
+        log.fsyncSealed(segment);
     }
 
     /** Preallocates the next segment without using it. */
@@ -161,7 +161,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
             MemorySegment content = arena.allocate(bytes.length);
             content.copyFrom(MemorySegment.ofArray(bytes));
             file.write(offset, content);
-            file.force();
+            file.fsync();
         }
     }
 
@@ -183,7 +183,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
                 byte[] content = read(source, SegmentFiles.number(name).orElseThrow());
                 try (StoreFile file = to.create(name)) {
                     file.write(0, MemorySegment.ofArray(content));
-                    file.force();
+                    file.fsync();
                 }
             }
             to.sync();

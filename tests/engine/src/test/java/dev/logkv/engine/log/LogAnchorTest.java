@@ -36,21 +36,21 @@ class LogAnchorTest {
     private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));
 
     /** Writes segments 1 to 3 with 5, 6 and 7 operations; returns their anchors by number. */
-    private LogAnchor[] writeThreeSegments(boolean forced) throws IOException {
+    private LogAnchor[] writeThreeSegments(boolean synced) throws IOException {
         LogAnchor[] anchors = new LogAnchor[4];
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
             anchors[1] = LogAnchor.FIRST;
             log.append(5);
             anchors[2] = log.roll();
             log.append(3);
-            if (forced) {
-                log.force();
+            if (synced) {
+                log.fsync();
             }
             log.append(3);
             anchors[3] = log.roll();
             log.append(7);
-            if (forced) {
-                log.force();
+            if (synced) {
+                log.fsync();
             }
         }
         return anchors;
@@ -184,7 +184,7 @@ class LogAnchorTest {
         LogAnchor anchor;
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
             log.append(5);
-            log.force();
+            log.fsync();
             anchor = log.roll();
             log.append(4);
         }
@@ -313,7 +313,7 @@ class LogAnchorTest {
             anchor = log.roll();
             log.append(2);
             log.drop(log.segment(0));
-            log.force();
+            log.fsync();
             log.append(1);
             assertThat(log.segment(0).bytes().get(Layouts.U8, 0)).isEqualTo((byte) 'L');
         }
@@ -328,7 +328,7 @@ class LogAnchorTest {
         AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST);
         log.append(1);
         log.close();
-        assertThatIOException().isThrownBy(log::force);
+        assertThatIOException().isThrownBy(log::fsync);
     }
 
     private void assertRefused(UUID storeId, LogAnchor anchor, long number) throws IOException {

@@ -45,7 +45,7 @@ class RecycledSegmentTest {
             LogAnchor second = log.roll();
             log.recycle(log.segment(0));
             log.append(2);
-            log.force();
+            log.fsync();
             log.roll();
             log.append(records);
             return second;
@@ -152,7 +152,7 @@ class RecycledSegmentTest {
     void recover_damageInFrontOfALostHeader_asksTheWitnessesBetween() throws IOException {
         try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
             log.append(5);
-            log.force();
+            log.fsync();
             log.append(5);
             log.roll();
             log.append(3);

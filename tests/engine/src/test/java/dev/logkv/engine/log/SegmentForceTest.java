@@ -24,13 +24,13 @@ class SegmentForceTest {
             log.append(3);
             log.roll();
             log.append(3);
-            fs.faults().failOnce(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
-            assertThatThrownBy(() -> log.forceSealed(log.segment(0)))
+            fs.faults().failOnce(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
+            assertThatThrownBy(() -> log.fsyncSealed(log.segment(0)))
                     .isInstanceOf(IOException.class);
-            assertThatThrownBy(log::force)
+            assertThatThrownBy(log::fsync)
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("could not be synced earlier");
-            assertThatThrownBy(() -> log.forceSealed(log.segment(0)))
+            assertThatThrownBy(() -> log.fsyncSealed(log.segment(0)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("could not be synced earlier");
         }
@@ -43,11 +43,11 @@ class SegmentForceTest {
             log.append(3);
             Segment active = log.segment(0);
             log.roll();
-            log.forceSealed(active);
+            log.fsyncSealed(active);
 
-            assertThatCode(active::force).doesNotThrowAnyException();
+            assertThatCode(active::fsync).doesNotThrowAnyException();
             log.append(3);
-            log.force();
+            log.fsync();
         }
     }
 }

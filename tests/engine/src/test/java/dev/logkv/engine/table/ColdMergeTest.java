@@ -94,7 +94,7 @@ class ColdMergeTest {
     }
 
     private static List<Entry> merge(Table table) {
-        return TableFixture.all(table.cursorForMerge(null));
+        return TableFixture.all(table.cursorForCompaction(null));
     }
 
     private boolean load(long offset, long bytes) {

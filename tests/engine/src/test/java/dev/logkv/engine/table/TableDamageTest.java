@@ -186,12 +186,12 @@ class TableDamageTest {
             for (long at = TableHeader.BYTES; at < end; at += 7) {
                 tables.fs.memory(Long.MAX_VALUE);
                 Residency residency = new Residency(tables.directory, 0);
-                residency.look(1);
+                residency.update(1);
                 Table found = trusted(residency);
                 Table foundLast = trusted(residency);
                 Table scanned = trusted(residency);
                 tables.fs.memory(0);
-                residency.look(1);
+                residency.update(1);
                 byte before = file.get(Layouts.U8, at);
                 file.set(Layouts.U8, at, (byte) ~before);
                 int met = check(at, entries, () -> scan(scanned, false));

@@ -65,7 +65,7 @@ final class TableFixture implements AutoCloseable {
     Residency scarce() {
         fs.memory(0);
         Residency residency = new Residency(directory, 0);
-        residency.look(1);
+        residency.update(1);
         return residency;
     }
 

@@ -72,7 +72,7 @@ class TableWriterTest {
     @Test
     void finish_forcesTheFile() throws IOException {
         tables.write(1, SETTINGS, List.of(entry("a", 1)), List.of());
-        assertThat(tables.fs.count(FileOperation.FORCE)).isEqualTo(1);
+        assertThat(tables.fs.count(FileOperation.FSYNC)).isEqualTo(1);
     }
 
     @Test

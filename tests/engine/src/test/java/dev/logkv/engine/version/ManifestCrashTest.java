@@ -6,7 +6,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.testkit.Boundary;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class ManifestCrashTest {
         for (long seed = 1; seed <= Effort.of(1, 2); seed++) {
             try (SimulatedFileSystem fs =
                     SimulatedFileSystem.crashable(
-                            new CrashOptions(seed, IMAGES_MAX, ForceReach.WRITTEN, seen))) {
+                            new CrashOptions(seed, IMAGES_MAX, FsyncReach.WRITTEN, seen))) {
                 new Run(fs, "seed " + seed, 0, Collections.singletonList(null)).run(seed, 30);
             }
         }
@@ -158,7 +158,7 @@ class ManifestCrashTest {
         }
 
         private void crashAgain(CrashImage image, String name) throws IOException {
-            CrashOptions options = new CrashOptions(1, NESTED_IMAGES_MAX, ForceReach.WRITTEN, seen);
+            CrashOptions options = new CrashOptions(1, NESTED_IMAGES_MAX, FsyncReach.WRITTEN, seen);
             try (SimulatedFileSystem left = image.openCrashable(options)) {
                 // Data that survived a process crash can still be lost in a power failure.
                 List<@Nullable Version> found =

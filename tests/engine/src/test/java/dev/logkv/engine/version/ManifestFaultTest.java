@@ -7,7 +7,7 @@ import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
-import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ class ManifestFaultTest {
     /** Installs edits while calls {@code from} to {@code to} fail; returns the number of faults. */
     private long run(FileOperation operation, int from, int to, Faults.Kind kind)
             throws IOException {
-        CrashOptions options = new CrashOptions(1, 20, ForceReach.WRITTEN, seen);
+        CrashOptions options = new CrashOptions(1, 20, FsyncReach.WRITTEN, seen);
         try (SimulatedFileSystem fs = SimulatedFileSystem.crashable(options)) {
             for (int nth = from; nth <= to; nth++) {
                 fs.faults().failOnce(Set.of(operation), ".*", nth, kind);

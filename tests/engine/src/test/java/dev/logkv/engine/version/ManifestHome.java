@@ -76,7 +76,7 @@ final class ManifestHome {
         }
         try (StoreFile file = directory.create(name)) {
             file.write(0, MemorySegment.ofArray(content));
-            file.force();
+            file.fsync();
         }
         directory.sync();
     }

@@ -107,7 +107,7 @@ class ManifestTest {
                 + fs.count(FileOperation.CREATE)
                 + fs.count(FileOperation.RENAME)
                 + fs.count(FileOperation.DELETE)
-                + fs.count(FileOperation.FORCE)
+                + fs.count(FileOperation.FSYNC)
                 + fs.count(FileOperation.SYNC);
     }
 
@@ -119,9 +119,9 @@ class ManifestTest {
         try (Manifest manifest = requireNonNull(ManifestHome.recover(fs))) {
             manifest.install(flush(4));
             assertThat(ManifestHome.files(fs)).containsOnlyKeys("000000000002.manifest");
-            long forces = fs.count(FileOperation.FORCE);
+            long fsyncs = fs.count(FileOperation.FSYNC);
             manifest.install(flush(5));
-            assertThat(fs.count(FileOperation.FORCE)).isEqualTo(forces + 1);
+            assertThat(fs.count(FileOperation.FSYNC)).isEqualTo(fsyncs + 1);
             assertThat(ManifestHome.files(fs)).containsOnlyKeys("000000000002.manifest");
         }
     }

@@ -66,7 +66,7 @@ class SegmentSupplyTest {
         try (Directory directory = fs.openDirectory(Path.of("/store"))) {
             SegmentSupply supply = supplyOver(directory, 0);
             supply.prepareAhead(true);
-            runFailingAt(supply, FileOperation.FORCE, 1);
+            runFailingAt(supply, FileOperation.FSYNC, 1);
 
             assertThat(supply.lag(1)).isEqualTo(0.5);
         }

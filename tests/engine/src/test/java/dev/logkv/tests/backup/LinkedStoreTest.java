@@ -16,7 +16,7 @@ import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.DiskLocation;
-import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -104,7 +104,7 @@ class LinkedStoreTest {
     void open_crashWhileFilesAreCopied_leavesBothWhole() throws IOException {
         Path copy = Path.of("/copy");
         try (SimulatedFileSystem fs =
-                SimulatedFileSystem.crashable(CrashOptions.of(1, 20, ForceReach.WRITTEN))) {
+                SimulatedFileSystem.crashable(CrashOptions.of(1, 20, FsyncReach.WRITTEN))) {
             SimulatedStore store = open(fs);
             write(store.db(), "both", 0);
             store.db().close();

@@ -145,11 +145,11 @@ class StoredStateTest {
         Options options = Options.builder().syncInterval(Duration.ZERO).build();
         LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db();
         db.put(key(1), key(1));
-        fs.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        fs.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
         assertThatIOException().isThrownBy(() -> StoredState.open(fs, SimulatedStore.PATH, 1));
         fs.faults().clear();
         db.close();
-        fs.faults().failFrom(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+        fs.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
         try (StoredState state = StoredState.open(fs, SimulatedStore.PATH, 1)) {
             assertThat(state.nextSequence()).isEqualTo(2);
         }

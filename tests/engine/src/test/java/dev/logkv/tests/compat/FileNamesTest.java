@@ -218,7 +218,7 @@ class FileNamesTest {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 try (StoreFile file = directory.create(entry.getName())) {
                     file.write(0, MemorySegment.ofArray(zip.readAllBytes()));
-                    file.force();
+                    file.fsync();
                 }
             }
             directory.sync();

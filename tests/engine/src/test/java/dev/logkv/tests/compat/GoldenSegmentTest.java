@@ -134,7 +134,7 @@ class GoldenSegmentTest {
             MemorySegment segment = arena.allocate(content.length);
             MemorySegment.copy(content, 0, segment, ValueLayout.JAVA_BYTE, 0, content.length);
             file.write(0, segment);
-            file.force();
+            file.fsync();
             directory.sync();
         }
     }

@@ -100,7 +100,7 @@ class StoreVisibilityTest {
             assertThat(store.stats().syncedWrites()).isEqualTo(1);
             long syncs = store.stats().syncs();
             assertThat(syncs).isPositive();
-            fs.faults().failOnce(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+            fs.faults().failOnce(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
             assertThatThrownBy(() -> store.put(key(3), key(3), Durability.SYNC))
                     .isInstanceOf(LogKVException.Io.class);
             assertThat(store.stats().syncedWrites()).isEqualTo(1);

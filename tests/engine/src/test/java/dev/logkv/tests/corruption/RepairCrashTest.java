@@ -89,7 +89,7 @@ class RepairCrashTest {
         try (Directory directory = fs.openDirectory(path)) {
             for (String name : directory.list()) {
                 try (var file = directory.open(name)) {
-                    file.force();
+                    file.fsync();
                 }
             }
             directory.sync();

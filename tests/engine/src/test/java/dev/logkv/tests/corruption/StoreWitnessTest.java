@@ -142,7 +142,7 @@ class StoreWitnessTest {
         try (Directory directory = blankBehind.openDirectory(STORE);
                 StoreFile file = directory.create(name(2))) {
             file.allocate(0, 4 << 10);
-            file.force();
+            file.fsync();
             directory.sync();
         }
         SimulatedFileSystem crashing = crashable(blankBehind);
@@ -228,7 +228,7 @@ class StoreWitnessTest {
                     MemorySegment content = arena.allocate(old.size());
                     old.read(0, content);
                     file.write(0, content);
-                    file.force();
+                    file.fsync();
                 }
             }
             to.sync();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  */
 class StorePoisonTest {
 
-    private static final Set<FileOperation> FORCE = Set.of(FileOperation.FORCE);
+    private static final Set<FileOperation> FSYNC = Set.of(FileOperation.FSYNC);
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private final VirtualClock clock = new VirtualClock();
@@ -86,7 +86,7 @@ class StorePoisonTest {
                 && failed.task().equals("flush")
                 && failed.failures() == 2) {
             // Not segments in preparation: their failure does not poison the log.
-            fs.faults().failFrom(FORCE, ".*log", 1, Faults.Kind.IO_ERROR);
+            fs.faults().failFrom(FSYNC, ".*log", 1, Faults.Kind.IO_ERROR);
         }
     }
 
@@ -101,7 +101,7 @@ class StorePoisonTest {
         for (int nth = 1; nth < 12; nth++) {
             SimulatedStore store = open(syncing(), TreeShape.of(1 << 20));
             store.db().put(key(1), key(1));
-            fs.faults().failFrom(FORCE, ".*", nth, Faults.Kind.IO_ERROR);
+            fs.faults().failFrom(FSYNC, ".*", nth, Faults.Kind.IO_ERROR);
             try {
                 store.db().flush();
                 store.db().put(key(2), key(2));
@@ -167,8 +167,8 @@ class StorePoisonTest {
     void flush_manifestFailsForAWhile_leavesNoTablesBehind() throws IOException {
         SimulatedStore store = open(Options.builder(), TreeShape.of(1 << 20));
         store.db().put(key(1), key(1));
-        fs.faults().failOnce(FORCE, ".*manifest.*", 1, Faults.Kind.IO_ERROR);
-        fs.faults().failOnce(FORCE, ".*manifest.*", 2, Faults.Kind.IO_ERROR);
+        fs.faults().failOnce(FSYNC, ".*manifest.*", 1, Faults.Kind.IO_ERROR);
+        fs.faults().failOnce(FSYNC, ".*manifest.*", 2, Faults.Kind.IO_ERROR);
         store.db().flush();
         assertThat(events).anyMatch(Event.TaskFailed.class::isInstance);
         assertThat(store.db().get(key(1))).isEqualTo(key(1));
@@ -185,7 +185,7 @@ class StorePoisonTest {
     void open_tablesLeftOnAFullDevice_givesTheirNumbersToNobody() throws IOException {
         SimulatedStore store = open(Options.builder(), TreeShape.of(1 << 20));
         store.db().put(key(1), key(1));
-        fs.faults().failFrom(FORCE, ".*manifest.*", 1, Faults.Kind.IO_ERROR);
+        fs.faults().failFrom(FSYNC, ".*manifest.*", 1, Faults.Kind.IO_ERROR);
         assertThatThrownBy(store.db()::flush).isInstanceOf(LogKVException.class);
         store.db().close();
         assertThat(tables()).isNotEmpty();

@@ -225,7 +225,7 @@ class StoreSupervisionTest {
         try (LogKV store = open()) {
             put(store);
             scheduler.runUntilIdle();
-            fs.faults().failOnce(Set.of(FileOperation.FORCE), ".*", 1, Faults.Kind.IO_ERROR);
+            fs.faults().failOnce(Set.of(FileOperation.FSYNC), ".*", 1, Faults.Kind.IO_ERROR);
             scheduler.advance(2_000);
             assertThat(events).singleElement().isInstanceOf(Event.TurnedReadOnly.class);
             assertThat(store.stats().readOnlyReason())

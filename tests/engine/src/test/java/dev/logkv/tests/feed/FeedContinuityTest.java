@@ -144,10 +144,10 @@ class FeedContinuityTest {
                     StoreFile segment = directory.open(SegmentFiles.name(end.segment()))) {
                 segment.write(end.offset(), MemorySegment.ofArray(new byte[64])); // the mark
             }
-            long forces = fs.count(FileOperation.FORCE);
+            long fsyncs = fs.count(FileOperation.FSYNC);
 
             assertThat(words(feed)).containsExactly("put  a=");
-            assertThat(fs.count(FileOperation.FORCE)).isGreaterThan(forces);
+            assertThat(fs.count(FileOperation.FSYNC)).isGreaterThan(fsyncs);
         }
     }
 

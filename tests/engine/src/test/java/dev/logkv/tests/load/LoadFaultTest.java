@@ -55,7 +55,7 @@ class LoadFaultTest {
             LogKV db = open();
             db.put(bytes("a"), bytes("1"));
             db.compact();
-            fs.faults().failFrom(Set.of(FileOperation.FORCE), ".*", nth, Faults.Kind.IO_ERROR);
+            fs.faults().failFrom(Set.of(FileOperation.FSYNC), ".*", nth, Faults.Kind.IO_ERROR);
             boolean isStored = load(db, "b" + nth);
             try {
                 db.close();

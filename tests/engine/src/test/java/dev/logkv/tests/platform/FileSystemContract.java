@@ -261,7 +261,7 @@ abstract class FileSystemContract {
                 for (int i = round; i < length; i += 777) {
                     mapping.set(ValueLayout.JAVA_BYTE, i, (byte) (i % 100 + round));
                 }
-                file.force(mapping.asSlice(round, length - round));
+                file.fsync(mapping.asSlice(round, length - round));
                 MemorySegment read = arena.allocate(length);
                 file.read(0, read);
                 assertThat(read.mismatch(mapping)).isEqualTo(-1);
@@ -280,7 +280,7 @@ abstract class FileSystemContract {
                 StoreFile file = directory.open("f")) {
             MemorySegment mapping = file.map(4, true, arena);
             mapping.set(ValueLayout.JAVA_BYTE, 0, (byte) 'n');
-            file.forceFirst(mapping, 1);
+            file.fsyncFirst(mapping, 1);
             assertThat(contentOf("f")).isEqualTo("next");
         }
     }
@@ -351,7 +351,7 @@ abstract class FileSystemContract {
             directory.delete("f");
             assertThat(directory.list()).isEmpty();
             file.write(0, bytes("text"));
-            file.force();
+            file.fsync();
             assertThat(file.size()).isEqualTo(4);
         }
         directory.sync();
@@ -372,7 +372,7 @@ abstract class FileSystemContract {
         assertThatThrownBy(file::size).isInstanceOf(ClosedChannelException.class);
         assertThatThrownBy(() -> file.write(0, bytes("x")))
                 .isInstanceOf(ClosedChannelException.class);
-        assertThatThrownBy(file::force).isInstanceOf(ClosedChannelException.class);
+        assertThatThrownBy(file::fsync).isInstanceOf(ClosedChannelException.class);
     }
 
     @Test

@@ -44,39 +44,39 @@ public final class SeededBugs {
                 SeededBug.of(
                         "synced writes are acknowledged without a force",
                         "write/Appender.java",
-                        "measures.sync(\"write\"); try { log.force();",
+                        "measures.sync(\"write\"); try { log.fsync();",
                         "measures.sync(\"write\"); try { log.unsyncedBytes();",
                         "crash puts, durable"),
                 SeededBug.of(
                         "synced writes are visible before they are forced",
                         "write/DurableWrites.java",
-                        "appender.forceStaged();",
+                        "appender.fsyncStaged();",
                         """
                         state.publish(log.nextSequence() - 1);
-                        appender.forceStaged();""",
+                        appender.fsyncStaged();""",
                         "faults puts, durable"),
                 SeededBug.of(
                         "a force that fails is ignored",
                         "log/Log.java",
-                        "newest.force();",
-                        "try { newest.force(); } catch (IOException e) { }",
+                        "newest.fsync();",
+                        "try { newest.fsync(); } catch (IOException e) { }",
                         "faults puts, durable"),
                 SeededBug.of(
                         "a force that fails is tried again and believed",
                         "log/Segment.java",
-                        "file.force(bytes.asSlice(forcedBytes, unforcedEnd(used) - forcedBytes));",
-                        "try { file.force(); } catch (IOException e) { file.force(); }",
+                        "file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));",
+                        "try { file.fsync(); } catch (IOException e) { file.fsync(); }",
                         "faults puts, durable"),
                 SeededBug.of(
                         "what was stored through a mapping is left to a force of the channel",
                         "log/Segment.java",
-                        "file.force(bytes.asSlice(forcedBytes, unforcedEnd(used) - forcedBytes));",
-                        "file.force();",
+                        "file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));",
+                        "file.fsync();",
                         "elsewhere puts of both kinds"),
                 SeededBug.of(
                         "a sealed segment is not forced",
                         "log/Log.java",
-                        "forceSealed(sealed);",
+                        "fsyncSealed(sealed);",
                         "",
                         "crash rolls"),
                 SeededBug.of(
@@ -89,7 +89,7 @@ public final class SeededBugs {
                         "a segment gets its name before its bytes are durable",
                         "log/retention/SegmentFactory.java",
                         """
-                        file.force(bytes.asSlice(0, SegmentHeader.BYTES));
+                        file.fsync(bytes.asSlice(0, SegmentHeader.BYTES));
                         directory.rename""",
                         "directory.rename",
                         "crash rolls"),
@@ -107,7 +107,7 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a recycled segment gets its name before it has lost its old header",
                         "log/retention/SegmentFactory.java",
-                        "file.forceFirst(bytes, SegmentHeader.BYTES);",
+                        "file.fsyncFirst(bytes, SegmentHeader.BYTES);",
                         "",
                         "crash flushes",
                         "crash merges down the levels"),
@@ -162,13 +162,13 @@ public final class SeededBugs {
                 SeededBug.of(
                         "damage to what was durable is cut off as a torn tail",
                         "log/recovery/LogInspection.java",
-                        "if (witnessed > damage.position()) {",
-                        "if (witnessed > damage.position() + Integer.MAX_VALUE) {",
+                        "if (witnessed > corruption.position()) {",
+                        "if (witnessed > corruption.position() + Integer.MAX_VALUE) {",
                         "damage of the log"),
                 SeededBug.of(
                         "a torn tail is refused as damage",
                         "log/recovery/LogInspection.java",
-                        "if (witnessed > damage.position()) {",
+                        "if (witnessed > corruption.position()) {",
                         "if (witnessed >= 0) {",
                         "crash puts, buffered"),
                 SeededBug.of(
@@ -221,7 +221,7 @@ public final class SeededBugs {
                         "an edit is not forced",
                         "version/ManifestFile.java",
                         """
-                        file.force();
+                        file.fsync();
                         end += record.length;""",
                         "end += record.length;",
                         "crash flushes"),
@@ -229,7 +229,7 @@ public final class SeededBugs {
                         "a manifest gets its name before its bytes are durable",
                         "version/ManifestFile.java",
                         """
-                        file.force();
+                        file.fsync();
                         directory.rename""",
                         "directory.rename",
                         "crash create a store"),
@@ -255,10 +255,10 @@ public final class SeededBugs {
                         "a force of an edit that fails is ignored",
                         "version/ManifestFile.java",
                         """
-                        file.force();
+                        file.fsync();
                         end += record.length;""",
                         """
-                        try { file.force(); } catch (IOException e) { }
+                        try { file.fsync(); } catch (IOException e) { }
                         end += record.length;""",
                         "faults flushes"),
                 SeededBug.of(
@@ -393,7 +393,7 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a segment is not forced before tables point to it",
                         "tree/FlushTask.java",
-                        "if (flusher.leavesValuesIn(source)) { writePath.forceSealed(segment); }",
+                        "if (flusher.leavesValuesIn(source)) { writePath.fsyncSealed(segment); }",
                         "",
                         "crash large values",
                         "faults large values"),
@@ -401,7 +401,7 @@ public final class SeededBugs {
                         "a segment that values were moved into is not forced",
                         "log/values/ValueSegmentWriter.java",
                         """
-                        file.force();
+                        file.fsync();
                         finished = true;""",
                         "finished = true;",
                         "crash large values"),
@@ -499,13 +499,13 @@ public final class SeededBugs {
                 SeededBug.of(
                         "the copy of the last segment is not forced",
                         "copy/NewStore.java",
-                        "copies.force(last::force);",
+                        "copies.fsync(last::fsync);",
                         "",
                         "crash copied while open"),
                 SeededBug.of(
                         "the names of copied files are not synced",
                         "copy/NewStore.java",
-                        "copies.force(target::sync);",
+                        "copies.fsync(target::sync);",
                         "",
                         "crash copied while open"));
     }
@@ -522,7 +522,7 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a hold gets its name before its bytes are durable",
                         "log/retention/Holds.java",
-                        "file.force();",
+                        "file.fsync();",
                         "",
                         "holds"),
                 SeededBug.of(
@@ -553,7 +553,7 @@ public final class SeededBugs {
                         "backup/LogIntake.java",
                         """
                         copier.copy(segment, from, bytes, file, checksum);
-                        file.force();""",
+                        file.fsync();""",
                         "copier.copy(segment, from, bytes, file, checksum);",
                         "backups made"),
                 SeededBug.of(
@@ -569,7 +569,7 @@ public final class SeededBugs {
                         "backup/StoreRestore.java",
                         """
                         copy.allocate(bytes, target.length());
-                        copy.force();""",
+                        copy.fsync();""",
                         "copy.allocate(bytes, target.length());",
                         "backups restored"));
     }

@@ -8,7 +8,7 @@ import dev.logkv.testkit.CrashRun;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.DeleteHeavyOperations;
-import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.ModelOptions;
 import dev.logkv.testkit.ModelRun;
 import dev.logkv.testkit.RandomOperations;
@@ -74,7 +74,7 @@ final class SmallSuite implements Consumer<String> {
             switch (words[0]) {
                 case "crash" -> CrashRun.of(workload(rest), StoreAccess::submit);
                 case "elsewhere" ->
-                        CrashRun.of(workload(rest).on(ForceReach.WRITTEN), StoreAccess::submit);
+                        CrashRun.of(workload(rest).on(FsyncReach.WRITTEN), StoreAccess::submit);
                 case "faults" -> FaultSweep.allOf(workload(rest)).forEach(sweep -> sweep.run(1));
                 case "damage" -> damage(rest);
                 case "model" -> model(Compression.NONE);
@@ -82,7 +82,7 @@ final class SmallSuite implements Consumer<String> {
                 case "transactions" -> new TransactionHistory(SEED).run(TRANSACTIONS);
                 case "delete-heavy" -> deleteHeavy(rest);
                 case "holds" ->
-                        new HoldCrashTest().crash_anywhere_keepsTheHoldAndItsLog(ForceReach.STORED);
+                        new HoldCrashTest().crash_anywhere_keepsTheHoldAndItsLog(FsyncReach.STORED);
                 case "readers" ->
                         new BatchReaderModelTest()
                                 .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED);
@@ -98,7 +98,7 @@ final class SmallSuite implements Consumer<String> {
     }
 
     private static CrashWorkload workload(String name) {
-        return CrashWorkloads.named(name, SEED).on(ForceReach.STORED);
+        return CrashWorkloads.named(name, SEED).on(FsyncReach.STORED);
     }
 
     private static void damage(String of) throws IOException {

@@ -62,7 +62,7 @@ public final class SlowFileSystem {
         return Interception.of(
                 StoreFile.class,
                 (_, method, arguments) -> {
-                    if (method.getName().equals("force")) {
+                    if (method.getName().equals("fsync")) {
                         sync.run();
                     }
                     return Interception.call(fast, method, arguments);

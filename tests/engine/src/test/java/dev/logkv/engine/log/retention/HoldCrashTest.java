@@ -17,7 +17,7 @@ import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Boundary;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.ForceReach;
+import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -74,7 +74,7 @@ public class HoldCrashTest {
 
     @ParameterizedTest
     @EnumSource
-    public void crash_anywhere_keepsTheHoldAndItsLog(ForceReach reach) throws IOException {
+    public void crash_anywhere_keepsTheHoldAndItsLog(FsyncReach reach) throws IOException {
         SimulatedFileSystem fs =
                 SimulatedFileSystem.crashable(
                         new CrashOptions(1, IMAGES_MAX, reach, new HashSet<>()));

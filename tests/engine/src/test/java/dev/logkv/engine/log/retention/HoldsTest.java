@@ -186,7 +186,7 @@ class HoldsTest {
     void put_thatFails_leavesTheHoldAsItWas() throws IOException {
         holds.put(HOLD);
         for (FileOperation operation :
-                List.of(FileOperation.WRITE, FileOperation.FORCE, FileOperation.RENAME)) {
+                List.of(FileOperation.WRITE, FileOperation.FSYNC, FileOperation.RENAME)) {
             fs.faults().failOnce(Set.of(operation), ".*", 1, Faults.Kind.IO_ERROR);
             assertThatExceptionOfType(IOException.class)
                     .isThrownBy(() -> holds.move(HOLD.name(), new LogPosition(9, 96, 9), 9));

@@ -18,7 +18,7 @@ import java.util.List;
  * Rebuilds one memtable per segment during log replay. Closing frees the memtables unless {@link
  * #keep} was called.
  */
-final class RecoveredIndexes implements LogSink, AutoCloseable {
+final class RecoveredMemtables implements LogSink, AutoCloseable {
 
     /** Limits the estimate for a short segment that follows a long one. */
     private static final int SMALL_ENTRY_BYTES = 16;
@@ -32,7 +32,7 @@ final class RecoveredIndexes implements LogSink, AutoCloseable {
 
     private boolean kept;
 
-    RecoveredIndexes(MemoryAllocator allocator, long hashSeed, int longFrom) {
+    RecoveredMemtables(MemoryAllocator allocator, long hashSeed, int longFrom) {
         this.allocator = allocator;
         this.hashSeed = hashSeed;
         this.longFrom = longFrom;

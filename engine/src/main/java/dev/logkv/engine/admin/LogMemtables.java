@@ -13,7 +13,7 @@ import java.util.List;
  * Replays a log into memtables, so that a repair can read it in key order. Closing frees the
  * memory.
  */
-final class LogIndexes implements LogSink, AutoCloseable {
+final class LogMemtables implements LogSink, AutoCloseable {
 
     private final List<Memtable> memtables = new ArrayList<>();
 

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a simulated system on which fsync does not cover memory-mapped stores. */
-class ForceReachTest {
+class FsyncReachTest {
 
     private static final int PAGE = Page.BYTES;
 
     private final SimulatedFileSystem fs =
-            SimulatedFileSystem.crashable(CrashOptions.of(1, 10, ForceReach.WRITTEN));
+            SimulatedFileSystem.crashable(CrashOptions.of(1, 10, FsyncReach.WRITTEN));
     private final Arena arena = Arena.ofShared();
     private StoreFile file;
     private MemorySegment mapping;
@@ -29,7 +29,7 @@ class ForceReachTest {
         try (Directory directory = fs.openDirectory(SimulationFixture.STORE)) {
             file = directory.create("f");
             file.allocate(0, 3 * PAGE);
-            file.force();
+            file.fsync();
             directory.sync();
             mapping = file.map(3 * PAGE, true, arena);
         }
@@ -46,7 +46,7 @@ class ForceReachTest {
     void force_channelAlone_keepsWhatWasWrittenOnly() throws IOException {
         SimulationFixture.set(mapping, 0, 1);
         file.write(1, SimulationFixture.text("w"));
-        file.force();
+        file.fsync();
         assertThat(durable()).startsWith(0, 'w');
     }
 
@@ -55,7 +55,7 @@ class ForceReachTest {
         for (int page = 0; page < 3; page++) {
             SimulationFixture.set(mapping, (long) page * PAGE, 1);
         }
-        file.force(mapping.asSlice(PAGE + 10, 1));
+        file.fsync(mapping.asSlice(PAGE + 10, 1));
         byte[] durable = durable();
         assertThat(new byte[] {durable[0], durable[PAGE], durable[2 * PAGE]})
                 .containsExactly(0, 1, 0);
@@ -68,8 +68,8 @@ class ForceReachTest {
         SimulationFixture.set(mapping, 1, 1);
         fs.boundary("stored");
         file.write(0, SimulationFixture.text("w"));
-        file.force();
-        assertThat(fs.boundary("now").images(1).map(ForceReachTest::content))
+        file.fsync();
+        assertThat(fs.boundary("now").images(1).map(FsyncReachTest::content))
                 .allMatch(content -> content[0] == 'w')
                 .anyMatch(content -> content[1] == 0)
                 .anyMatch(content -> content[1] == 1);
@@ -78,7 +78,7 @@ class ForceReachTest {
     @Test
     void force_partOfAnotherMapping_isRefused() {
         MemorySegment other = arena.allocate(10);
-        assertThatThrownBy(() -> file.force(other)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> file.fsync(other)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private byte[] durable() {

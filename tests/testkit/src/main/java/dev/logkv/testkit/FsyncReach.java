@@ -4,7 +4,7 @@ package dev.logkv.testkit;
  * The fsync semantics of an operating system: what syncing a file makes durable without a separate
  * sync of its mappings.
  */
-public enum ForceReach {
+public enum FsyncReach {
     /** Both write calls and memory-mapped stores, as on Linux. */
     STORED,
 
@@ -12,7 +12,7 @@ public enum ForceReach {
     WRITTEN;
 
     /** Returns the two values alternately for consecutive numbers. */
-    static ForceReach inTurn(long number) {
+    static FsyncReach inTurn(long number) {
         return (number & 1) == 0 ? STORED : WRITTEN;
     }
 }

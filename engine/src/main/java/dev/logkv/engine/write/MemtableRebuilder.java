@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the log and must become visible before any later one. Meanwhile, readers use the old memtable,
  * which contains everything that is visible.
  */
-public final class IndexRebuilder implements Task {
+public final class MemtableRebuilder implements Task {
 
     private record Request(
             Segment segment,
@@ -48,7 +48,7 @@ public final class IndexRebuilder implements Task {
      *
      * @param signal wakes this task
      */
-    public IndexRebuilder(
+    public MemtableRebuilder(
             Scheduler scheduler,
             MemoryAllocator allocator,
             Events events,
