@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.ReleasedApi;
 import org.junit.jupiter.api.Test;
 
-/** Programs written against release 00719bb2 work with this build. */
+/** Programs written against any release work with this build. */
 class ReleasedTest {
 
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
         assertThat(ReleasedApi.breaksSince("00719bb2")).isEmpty();
+        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
     }
 }

@@ -84,6 +84,7 @@ class ReleasedTest {
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
         assertThat(ReleasedApi.breaksSince("00719bb2")).isEmpty();
+        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedApiTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"e04c49c", "00719bb2"})
+    @ValueSource(strings = {"e04c49c", "00719bb2", "b4c48763"})
     void api_sinceARelease_hasNoIncompatibleChange(String release) throws Exception {
         assertThat(ReleasedApi.breaksSince(release)).isEmpty();
     }

@@ -34,13 +34,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that this build can use a backup repository, a checkpoint, holds, a retained bulk load and
- * encoded values that release 00719bb2 wrote. {@link #main} generated them; never change what it
- * writes.
+ * encoded values that a release wrote. {@link #main} generated them; never change what it writes.
  */
 @Tag("slow")
+@ParameterizedClass
+@ValueSource(strings = {"00719bb2", "b4c48763"})
 class ReleasedFilesTest {
 
     /** Keys that each phase adds. Phase 2 is a bulk load. */
@@ -75,6 +79,8 @@ class ReleasedFilesTest {
     private static final Value VALUE =
             new Value(KEY, new BigDecimal("12.50"), Optional.empty(), List.of(1L, -1L));
 
+    @Parameter private String release;
+
     @TempDir private Path root;
 
     /** Writes the archive named by the argument. Run it with the engine of a release. */
@@ -106,7 +112,7 @@ class ReleasedFilesTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        GoldenArchive.unpack("files-00719bb2.zip", root);
+        GoldenArchive.unpack("files-" + release + ".zip", root);
     }
 
     @Test

@@ -1,0 +1,99 @@
+package dev.logkv.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Compression;
+import dev.logkv.LogKV;
+import dev.logkv.build.GoldenArchive;
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.Session;
+import dev.logkv.server.spi.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that this build serves the directories that a standalone server and a node of release
+ * b4c48763 left. {@link GoldenServerMaker} wrote them, with that release's jars.
+ */
+@Tag("slow")
+class ReleasedServerTest {
+    @TempDir Path directory;
+
+    @Test
+    void standalone_hasEveryValue_alsoAfterACompaction() throws IOException {
+        GoldenArchive.unpack("server-b4c48763.zip", directory);
+        assertThat(LogKV.compressionOf(directory)).isEqualTo(Compression.LZ4);
+
+        try (var server = LogKVServer.start(directory, ServerOptions.builder().port(0).build())) {
+            assertDatabases(server);
+            server.store().compact();
+            assertDatabases(server);
+        }
+    }
+
+    @Test
+    void node_appliesItsRaftLogs_hasEveryValue_andAcceptsWrites() throws IOException {
+        GoldenArchive.unpack("node-b4c48763.zip", directory);
+        moveToFreePorts();
+
+        try (var node = LogKVServer.start(directory, ServerOptions.defaults());
+                Session session = GoldenServerMaker.awaitLeadership(node)) {
+            assertHolds(session, 1, 2);
+            assertThat(GoldenKeys.run(session, "INCR", "generations")).containsExactly("3");
+        }
+    }
+
+    @Test
+    void node_hasItsSecondGenerationOnlyInItsRaftLogs() throws IOException {
+        GoldenArchive.unpack("node-b4c48763.zip", directory);
+        var buckets = new ArrayList<String>();
+        for (int shard = 0; shard < GoldenServerMaker.SHARDS; shard++) {
+            try (LogKV store = LogKV.open(directory.resolve("shards/" + shard + "/store"))) {
+                buckets.addAll(store.bucketNames());
+            }
+        }
+        assertThat(buckets).contains("bucket.1").doesNotContain("bucket.2");
+    }
+
+    private static void assertDatabases(LogKVServer server) {
+        try (Session session = server.session()) {
+            assertHolds(session, 1, 2);
+            session.execute("SELECT", "3");
+            assertThat(GoldenKeys.run(session, "KEYS", "*")).isEmpty();
+            session.execute("SELECT", "7");
+            assertHolds(session, 3);
+        }
+    }
+
+    private static void assertHolds(Session session, int... generations) {
+        var keys = new ArrayList<>(List.of("generations"));
+        for (int generation : generations) {
+            keys.addAll(new GoldenKeys(session, generation).check());
+        }
+        assertThat(GoldenKeys.run(session, "KEYS", "*")).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(GoldenKeys.run(session, "DBSIZE")).containsExactly("" + keys.size());
+        assertThat(GoldenKeys.run(session, "GET", "generations"))
+                .containsExactly("" + generations.length);
+    }
+
+    /** The recorded ports may be in use here. */
+    private void moveToFreePorts() throws IOException {
+        var address = new NodeAddress("127.0.0.1", freePort(), freePort());
+        Identity recorded = NodeDirectory.identity(directory);
+        try (var files = new NodeDirectory(directory)) {
+            files.becomeMember(
+                    new Identity(recorded.cluster(), recorded.id(), address), files.placement());
+        }
+    }
+
+    private int freePort() {
+        return new TestNode(directory).address.raftPort();
+    }
+}
