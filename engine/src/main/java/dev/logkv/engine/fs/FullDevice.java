@@ -34,6 +34,11 @@ public final class FullDevice {
 
     private FullDevice() {}
 
+    /** Returns the error for something that is not even tried, because it cannot fit. */
+    public static IOException error(String subject) {
+        return new IOException(subject + ": " + MESSAGE);
+    }
+
     private static String ask() {
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
             full.write(ByteBuffer.allocate(1));

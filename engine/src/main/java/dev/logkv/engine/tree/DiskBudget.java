@@ -238,7 +238,7 @@ public final class DiskBudget implements SegmentSupply.Space {
         return logBytes + logBytes / 4;
     }
 
-    /** Returns the space that every step must leave free, so that the next edit is possible. */
+    /** Returns the space that compactions leave free, so that a new manifest is possible. */
     long editBytes() {
         return sizes().editBytes();
     }

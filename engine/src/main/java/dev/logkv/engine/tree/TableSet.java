@@ -209,7 +209,7 @@ public final class TableSet implements OpenFiles {
         return manifest.editBytes();
     }
 
-    /** Returns the most disk space that any edit needs. Does not block. */
+    /** Returns the disk space for a usual edit that starts a new manifest. Does not block. */
     long editBytesMax() {
         return manifest.rollBytesMin();
     }

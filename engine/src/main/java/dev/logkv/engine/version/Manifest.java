@@ -3,6 +3,7 @@ package dev.logkv.engine.version;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -312,11 +313,16 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Starts a new file with a version, and deletes the older files. If any of this fails, there is
-     * no current file.
+     * Starts a new file with a version, and deletes the older files. If any of this fails after the
+     * check for space, there is no current file.
      */
     private void begin(Version first) throws IOException {
         ManifestFile before = file;
+        if (before != null
+                && directory.freeBytes() < ManifestFile.length(ManifestRecord.of(first), 0)) {
+            // Nothing was written, so the current file keeps its room for smaller edits.
+            throw FullDevice.error("a new manifest in " + directory.path());
+        }
         file = null;
         if (before != null) {
             before.close();

@@ -160,11 +160,12 @@ public final class Client {
     /** Admits the next request outside any lane, and returns its lane. */
     private @Nullable Owner admit() {
         Pending next = intake.admit(this, null);
-        if (next != null) {
-            input.hold(next);
+        if (next == null) {
+            clients.limitInput(this); // an argument that has begun is allocated at its full length
+            return null;
         }
-        clients.limitInput(this);
-        return next == null || hasEnded() ? null : next.lane();
+        input.hold(next);
+        return next.lane();
     }
 
     /**

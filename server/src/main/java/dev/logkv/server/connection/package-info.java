@@ -7,7 +7,7 @@
  * <p><b>Order.</b> RESP has no request ids, so a client's replies must leave in the order of its
  * requests, although each lane commits at its own pace. One rule ensures that: a lane <i>pins</i> a
  * client while the client is in its queue, is blocked on its keys, or has a job or an unsent reply
- * there, and a pinned client enters no other lane. A client thus has output in at most one {@link
+ * there, and a pinned client enters no other lane. A client thus has replies in at most one {@link
  * dev.logkv.server.connection.Outbox}, and its commands take effect in order too. The price is one
  * commit's delay for a pipeline that changes shards.
  *
@@ -25,7 +25,8 @@
  *
  * <p><b>Memory.</b> {@link dev.logkv.server.connection.Clients} counts all that a client makes the
  * server retain: unparsed bytes, a pending request, a transaction, watches, subscriptions and
- * unread output. Past a limit it disconnects the client that holds the most, so that an {@link
- * OutOfMemoryError} does not pick a victim instead.
+ * unread output. A client past its own limit is disconnected. Past the limit for all, the largest
+ * is, starting with the unauthenticated ones and ending with those that set {@code NO-EVICT}.
+ * Otherwise an {@link OutOfMemoryError} would pick the victim.
  */
 package dev.logkv.server.connection;

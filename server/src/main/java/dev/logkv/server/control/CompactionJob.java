@@ -34,7 +34,7 @@ final class CompactionJob implements Runnable {
     private static final System.Logger LOG = System.getLogger(CompactionJob.class.getName());
 
     /** The interval at which a missing replica is looked for. */
-    private static final long LOOK_MILLIS = 100;
+    private static final long CHECK_MILLIS = 100;
 
     private final long id;
     private final CompactionScope scope;
@@ -164,7 +164,7 @@ final class CompactionJob implements Runnable {
     @SuppressWarnings("WaitNotInLoop") // the caller loops
     private synchronized void awaitReplica() throws InterruptedException {
         checkActive();
-        wait(LOOK_MILLIS);
+        wait(CHECK_MILLIS);
     }
 
     private synchronized void checkActive() {

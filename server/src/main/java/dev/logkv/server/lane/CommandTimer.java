@@ -8,7 +8,7 @@ import dev.logkv.server.node.SlowLog;
 
 /**
  * Measures commands for the statistics and the slow log. It reads the clock once per command: the
- * end of one is the start of the next, so a command's time includes the parsing of its request.
+ * end of one is the start of the next, so in a pipeline, a command's time includes its admission.
  */
 final class CommandTimer {
     private final Statistics statistics;

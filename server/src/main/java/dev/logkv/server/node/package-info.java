@@ -1,8 +1,9 @@
 /**
  * What all lanes of a server share: users, subscriptions, client-side caching, the pause and the
- * slow log. It is confined to the event loop, except where a method says otherwise, and it calls no
- * lane. A method that sends something is given the outbox of the running round. These classes are
- * the only mutable state that two lanes both use, apart from the clients and the statistics.
+ * slow log. It is confined to the event loop, except where a method says otherwise, and depends on
+ * no class of a lane: a method that sends something is given the outbox of the running round. Lanes
+ * also share the clients, the statistics, the clock, the scripts, the known leaders and the memory
+ * of their commits.
  *
  * <p><b>Nothing here is committed or replicated,</b> so each change must be safe beside a command
  * that is undone and a commit that fails:
@@ -20,6 +21,6 @@
  *
  * <p><b>Users are immutable.</b> A reload replaces them all in one step on the event loop, so a
  * command is checked against the old file or the new one, and the HTTP thread needs no lock. A
- * request that has waited across a reload is checked again.
+ * request that has waited across a reload is checked again, unless it runs on several shards.
  */
 package dev.logkv.server.node;

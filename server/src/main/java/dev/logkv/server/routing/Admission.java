@@ -101,13 +101,18 @@ public final class Admission implements Intake {
         if (!(held.request() instanceof Run run)) {
             return held;
         }
-        // A request that has run on some shards continues on the others.
+        // A request on several shards was checked once for all, so that it is not refused halfway.
         if (run.user() != client.session().user() && run.gather() == null) {
             return checkAndRoute(client, run.command(), run.arguments(), current);
         }
+        // Outside a lane, the request has waited for a commit, during which leaders may have
+        // changed.
         Owner lane = held.lane();
         boolean isRouted =
-                lane != null && !pause.isActive() && !(lane.equals(current) && lane.isFollower());
+                lane != null
+                        && current != null
+                        && !pause.isActive()
+                        && !(lane.equals(current) && lane.isFollower());
         return isRouted ? held : route(client, run, current);
     }
 

@@ -3,19 +3,20 @@
  * confined to the event loop; {@link dev.logkv.server.routing.ClusterObserver} moves the cluster's
  * calls there.
  *
- * <p><b>Admission comes before the lane.</b> A request is parsed, looked up, authorized and routed
- * once, by {@link dev.logkv.server.routing.Admission}. A lane receives a command to run or a
- * finished reply, and knows nothing of slots' owners. The checks precede routing, so a client that
- * may not run a command learns nothing of the topology, and occupies no shard's lane. Only a
+ * <p><b>Admission comes before the lane.</b> A request is parsed, looked up, authorized and routed,
+ * normally once, by {@link dev.logkv.server.routing.Admission}. A lane receives a command to run or
+ * a finished reply, and knows nothing of slots' owners. The checks precede routing, so a client
+ * that may not run a command learns nothing of the topology, and enters no shard's lane. Only a
  * client's next request is admitted, after the previous one has run, because that one may change
  * the user, the database or the transaction. For a pipeline, this happens during the client's turn.
  *
  * <p><b>Three things can change while an admitted request waits for its round,</b> and each repeats
  * its own step. A reload of the users repeats the checks. A pause that has begun holds the request.
  * A lane that turns out not to lead has it routed again, which now redirects it or makes it wait.
+ * So does waiting for the replies of the previous lane.
  *
  * <p><b>The topology is only a hint.</b> It may be stale, so it merely chooses between a lane,
- * {@code MOVED} and waiting. Safety rests on the commit: if a deposed leader runs a request, its
+ * {@code MOVED} and waiting. Safety depends on the commit: if a deposed leader runs a request, its
  * round fails, and the reply never leaves. {@code ReplicaBackend} then chooses the error. A round
  * that is certainly not applied gives {@code MOVED} or {@code TRYAGAIN}, which invite a retry. A
  * write in an undecided round gives {@code UNKNOWN}, because a retry could apply it twice.

@@ -90,6 +90,17 @@ class ManifestTest {
     }
 
     @Test
+    void roll_noSpaceForANewFile_keepsTheRoomOfTheCurrentOne() throws IOException {
+        try (Manifest manifest = ManifestHome.create(fs)) {
+            fs.limit(ManifestHome.files(fs).firstEntry().getValue().length);
+            assertThatThrownBy(manifest::roll).hasMessageContaining("a new manifest");
+            assertThat(manifest.isUndecided()).isFalse();
+            Version version = manifest.install(flush(4));
+            assertThat(ManifestHome.recoveredVersion(fs)).isEqualTo(version);
+        }
+    }
+
+    @Test
     void recover_anything_changesNothing() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
             manifest.install(flush(4));
