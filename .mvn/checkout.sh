@@ -81,7 +81,7 @@ take_build() {
 }
 
 build() {
-    echo "logkv: building; the first build also downloads Maven and the libraries" >&2
+    echo "logkv: building what this command needs; Maven and missing libraries are downloaded" >&2
     log=$(mktemp "${TMPDIR:-/tmp}/logkv-build.XXXXXX")
     before=$(mktemp "${TMPDIR:-/tmp}/logkv-stamp.XXXXXX")
     # Adding the extensions leaves the other jars in place.

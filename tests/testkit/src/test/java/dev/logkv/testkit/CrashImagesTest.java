@@ -289,7 +289,7 @@ class CrashImagesTest extends SimulationFixture {
                         "create f",
                         "allocate f",
                         "write f",
-                        "force f",
+                        "fsync f",
                         "rename f",
                         "sync .",
                         "delete g",

@@ -60,7 +60,7 @@ class TableWriterTest {
     @ParameterizedTest
     @EnumSource(
             value = FileOperation.class,
-            names = {"WRITE", "FORCE"})
+            names = {"WRITE", "FSYNC"})
     void finish_onADeviceThatFails_throwsAndTheFileIsDeleted(FileOperation operation)
             throws IOException {
         tables.fs.faults().failOnce(Set.of(operation), ".*", 1, Faults.Kind.IO_ERROR);

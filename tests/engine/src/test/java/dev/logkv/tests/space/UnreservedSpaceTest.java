@@ -83,7 +83,7 @@ class UnreservedSpaceTest {
 
     /** Fails each kind of call that can need space while the next segment is created. */
     @ParameterizedTest
-    @EnumSource(names = {"CREATE", "EXTEND", "ALLOCATE", "FORCE", "SYNC"})
+    @EnumSource(names = {"CREATE", "EXTEND", "ALLOCATE", "FSYNC", "SYNC"})
     void put_anyCallForTheNextSegmentIsRefused_isOutOfSpaceAndResumes(FileOperation refused) {
         SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
         Options options =
