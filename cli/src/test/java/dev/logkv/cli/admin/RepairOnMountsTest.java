@@ -83,7 +83,7 @@ class RepairOnMountsTest {
     @Test
     void fullVolume_isToldInWords_withThePath() throws Exception {
         Path volume = temp.resolve("volume");
-        mount(volume, "-t", "tmpfs", "-o", "size=8k", "tmpfs");
+        mount(volume, "-t", "tmpfs", "-o", "size=4k", "tmpfs");
 
         Cli.Result result = Cli.run("put", volume.resolve("store"), "btc", "4411.99");
 
