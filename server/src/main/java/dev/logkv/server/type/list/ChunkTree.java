@@ -28,36 +28,6 @@ final class ChunkTree {
     /** The longest run of entries that is deleted one by one. */
     private static final int POINT_DELETES_MAX = 32;
 
-    /**
-     * A reference to an entry.
-     *
-     * @param count the number of elements in or below it
-     * @param length the size of a chunk in bytes; 0 for a node
-     */
-    private record Link(long number, long count, int length) {
-        static final Link NONE = new Link(0, 0, 0);
-
-        static Link decode(ByteBuffer source) {
-            long zigzag = Varints.get(source);
-            return new Link(
-                    (zigzag >>> 1) ^ -(zigzag & 1), Varints.get(source), (int) Varints.get(source));
-        }
-
-        void encode(ByteBuffer target) {
-            Varints.put(target, zigzag());
-            Varints.put(target, count);
-            Varints.put(target, length);
-        }
-
-        int encodedLength() {
-            return Varints.length(zigzag()) + Varints.length(count) + Varints.length(length);
-        }
-
-        private long zigzag() {
-            return (number << 1) ^ (number >> 63);
-        }
-    }
-
     private final Item item;
     private Link root = Link.NONE;
 
@@ -143,26 +113,41 @@ final class ChunkTree {
             List<Chunk> chunks = walk.visit(start, chunk);
             return chunks == null ? null : putChunks(chunks, link, chunk);
         }
+        EncodedNode node = readNode(link);
         boolean forward = walk.first() == ListEnd.LEFT;
-        List<Link> children = readNode(link);
-        var result = new ArrayList<Link>(children.size() + 2);
+        // The visited children are adjacent. These links replace them, in the list's order.
+        var visited = new ArrayList<Link>(2);
+        int visitedFrom = node.bytes().length;
+        int visitedTo = 0;
+        long count = link.count();
         boolean changed = false;
         long passed = 0;
-        for (Link child : forward ? children : children.reversed()) {
+        int offset = forward ? 0 : node.bytes().length;
+        while (walk.overlaps(forward ? start + passed : start, link.count() - passed)) {
+            int from = forward ? offset : node.startBefore(offset);
+            Link child = node.linkAt(from);
+            int to = from + child.encodedLength();
+            offset = forward ? to : from;
             long childStart = start + (forward ? passed : link.count() - passed - child.count());
             passed += child.count();
-            List<Link> links =
-                    walk.overlaps(childStart, child.count())
-                            ? walk(walk, childStart, child, level - 1)
-                            : null;
-            if (links == null) {
-                result.add(child);
-            } else {
-                result.addAll(forward ? links : links.reversed());
-                changed = true;
+            if (walk.overlaps(childStart, child.count())) {
+                List<Link> links = walk(walk, childStart, child, level - 1);
+                changed |= links != null;
+                count += links == null ? 0 : countOf(links) - child.count();
+                visited.addAll(
+                        forward ? visited.size() : 0, links == null ? List.of(child) : links);
+                visitedFrom = Math.min(visitedFrom, from);
+                visitedTo = Math.max(visitedTo, to);
             }
         }
-        return changed ? putNodes(forward ? result : result.reversed(), link) : null;
+        if (!changed) {
+            return null;
+        }
+        EncodedNode result = node.replace(visitedFrom, visitedTo, visited);
+        if (count == 0 || (visited.size() > 1 && result.linkCount() > LINKS_MAX)) {
+            return putNodes(result.links(), link);
+        }
+        return List.of(new Link(put(link, result.bytes()), count, 0));
     }
 
     private void setRoot(List<Link> links) {
@@ -174,12 +159,12 @@ final class ChunkTree {
         height = top.isEmpty() ? 0 : height;
         // Only a deletion can leave the root with a single child.
         for (; droppedCount > 0 && height > 0; height--) {
-            List<Link> children = readNode(root);
-            if (children.size() > 1) {
+            Link first = readNode(root).linkAt(0);
+            if (first.count() < root.count()) {
                 break;
             }
             drop(root);
-            root = children.getFirst();
+            root = first;
         }
     }
 
@@ -207,15 +192,7 @@ final class ChunkTree {
         var links = new ArrayList<Link>(nodes);
         for (int i = 0; i < nodes; i++) {
             List<Link> part = children.subList(i * size / nodes, (i + 1) * size / nodes);
-            int length = 0;
-            long count = 0;
-            for (Link child : part) {
-                length += child.encodedLength();
-                count += child.count();
-            }
-            ByteBuffer node = ByteBuffer.allocate(length);
-            part.forEach(child -> child.encode(node));
-            links.add(new Link(put(free, node.array()), count, 0));
+            links.add(new Link(put(free, EncodedNode.of(part).bytes()), countOf(part), 0));
             free = Link.NONE;
         }
         drop(free);
@@ -232,13 +209,16 @@ final class ChunkTree {
         return number;
     }
 
-    private List<Link> readNode(Link link) {
-        ByteBuffer node = ByteBuffer.wrap(read(link));
-        var children = new ArrayList<Link>(LINKS_MAX);
-        while (node.hasRemaining()) {
-            children.add(Link.decode(node));
+    private static long countOf(List<Link> links) {
+        long count = 0;
+        for (int i = 0; i < links.size(); i++) {
+            count += links.get(i).count();
         }
-        return children;
+        return count;
+    }
+
+    private EncodedNode readNode(Link link) {
+        return new EncodedNode(read(link));
     }
 
     private byte[] read(Link link) {
