@@ -76,6 +76,7 @@ final class ShardPreparation {
         database.scan(
                 0,
                 Long.MAX_VALUE,
+                _ -> true,
                 item -> {
                     if (item.type() == Type.STRING) {
                         check(item.size(), () -> "the key '" + Text.excerpt(item.name()) + "'");

@@ -88,6 +88,11 @@ public final class Call {
         return database().item(arguments[index], type);
     }
 
+    /** Looks up the key that an argument names, without its body; see {@link Item}. */
+    public Item header(int index) {
+        return database().header(arguments[index]);
+    }
+
     /** Returns the number of arguments, including the name. */
     public int count() {
         return arguments.length;

@@ -1,7 +1,6 @@
 package dev.logkv.server.keyspace;
 
 import dev.logkv.Range;
-import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
@@ -31,7 +30,7 @@ public final class Database {
             List.of(Layout.KEYS, Layout.ELEMENTS, Layout.SCORES, Layout.EXPIRY);
 
     /** The partition and the position, which precede the name in an entry's key. */
-    static final int KEY_PREFIX_BYTES = Long.BYTES;
+    private static final int KEY_PREFIX_BYTES = Long.BYTES;
 
     private static final int HASH_BITS = Keyspace.CURSOR_BITS - Slots.BITS;
     private static final long POSITIONS = 1L << Keyspace.CURSOR_BITS;
@@ -64,19 +63,19 @@ public final class Database {
 
     /** Looks up a key, which need not exist. A key that has expired is deleted. */
     public Item item(byte[] name) {
-        Item item = read(name);
-        item.deleteIfExpired();
-        keyspace.lookedUp(item);
-        return item;
+        return lookedUp(read(name));
+    }
+
+    /** Looks up a key like {@link #item(byte[])}, as a {@linkplain Item header}. */
+    public Item header(byte[] name) {
+        byte[] entryKey = entryKey(name);
+        byte[] start = bucket(Layout.KEYS).getStart(entryKey, Item.headerBytes(name));
+        return lookedUp(new Item(this, name, entryKey).readHeader(start));
     }
 
     /** Looks up a key like {@link #item(byte[])}, and fails the command if it has another type. */
     public Item item(byte[] name, Type type) {
-        Item item = item(name);
-        if (item.exists() && item.type() != type) {
-            throw CommandException.wrongType();
-        }
-        return item;
+        return item(name).require(type);
     }
 
     /** Looks up a key for reading, without side effects. One that has expired is absent. */
@@ -86,31 +85,36 @@ public final class Database {
     }
 
     /**
-     * Visits the live keys from a cursor on. Keys with equal positions are visited together.
-     * Expired keys are skipped, not deleted, so that a scan of any length fits into one round.
+     * Visits the live keys from a cursor on, as {@linkplain Item headers}. Keys with equal
+     * positions are visited together. Expired keys are skipped, not deleted, so that a scan of any
+     * length fits into one round.
      *
      * @param count how many entries to read
+     * @param wanted selects names. The values of other keys are not read, unless the name is long
      * @return the cursor to continue with, or 0 at the end
      */
-    public long scan(long cursor, long count, Consumer<Item> visitor) {
-        if (!isCursor(cursor)) {
-            return 0;
-        }
-        try (Scan scan = scanFrom(cursor)) {
-            long previous = cursor;
-            for (long read = 0; scan.next(); read++) {
-                long position = positionOf(scan.key());
-                if (read >= count && position != previous) {
-                    return position;
-                }
-                previous = position;
-                Item item = Item.ofEntry(this, scan.key(), scan.value());
-                if (!item.hasExpired()) {
-                    visitor.accept(item);
-                }
-            }
-        }
-        return 0;
+    public long scan(long cursor, long count, Predicate<byte[]> wanted, Consumer<Item> visitor) {
+        return scanEntries(cursor, count, entry -> visit(entry, wanted, visitor));
+    }
+
+    /**
+     * Like {@link #scan}, for names. If no key has a deadline, it reads only long names' values.
+     */
+    public long scanNames(
+            long cursor, long count, Predicate<byte[]> wanted, Consumer<byte[]> visitor) {
+        boolean mayExpire = counts().expiring() != 0;
+        Consumer<Item> itemVisitor = item -> visitor.accept(item.name());
+        return scanEntries(
+                cursor,
+                count,
+                entry -> {
+                    byte[] name = mayExpire ? null : storedName(entry.key());
+                    if (name == null || Names.isLong(name.length)) {
+                        visit(entry, wanted, itemVisitor);
+                    } else if (wanted.test(name)) {
+                        visitor.accept(name);
+                    }
+                });
     }
 
     /**
@@ -129,7 +133,7 @@ public final class Database {
         for (long cursor = start;
                 wraps < 2 && names.size() < RANDOM_NEIGHBORS;
                 wraps += cursor == 0 ? 1 : 0) {
-            cursor = scan(cursor, RANDOM_NEIGHBORS - names.size(), item -> names.add(item.name()));
+            cursor = scanNames(cursor, RANDOM_NEIGHBORS - names.size(), _ -> true, names::add);
         }
         return names.isEmpty() ? null : List.copyOf(names).get(random.nextInt(names.size()));
     }
@@ -187,7 +191,9 @@ public final class Database {
      */
     public int expire(byte[] due) {
         byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
-        Item item = Item.ofEntry(this, entryKey, bucket(Layout.KEYS).get(entryKey));
+        Item item =
+                new Item(this, storedName(entryKey), entryKey)
+                        .readHeader(bucket(Layout.KEYS).get(entryKey));
         item.deleteIfExpired();
         bucket(Layout.EXPIRY).delete(inPartition(due));
         return item.name().length;
@@ -229,9 +235,45 @@ public final class Database {
     }
 
     private Item read(byte[] name) {
-        long position = cursorOf(Slots.of(name)) | keyspace.hash(name) >>> Slots.BITS;
-        byte[] entryKey = entryKey(position, Names.stored(name));
-        return new Item(this, name, entryKey, bucket(Layout.KEYS).get(entryKey));
+        byte[] entryKey = entryKey(name);
+        return new Item(this, name, entryKey).read(bucket(Layout.KEYS).get(entryKey));
+    }
+
+    private Item lookedUp(Item item) {
+        item.deleteIfExpired();
+        keyspace.lookedUp(item);
+        return item;
+    }
+
+    private long scanEntries(long cursor, long count, Consumer<Scan> visitor) {
+        if (!isCursor(cursor)) {
+            return 0;
+        }
+        try (Scan scan = scanFrom(cursor)) {
+            long previous = cursor;
+            for (long read = 0; scan.next(); read++) {
+                long position = positionOf(scan.key());
+                if (read >= count && position != previous) {
+                    return position;
+                }
+                previous = position;
+                visitor.accept(scan);
+            }
+        }
+        return 0;
+    }
+
+    /** Visits the key at which a scan is, if it is wanted and live. */
+    private void visit(Scan entry, Predicate<byte[]> wanted, Consumer<Item> visitor) {
+        byte[] name = storedName(entry.key());
+        boolean isShortened = Names.isLong(name.length);
+        if (isShortened || wanted.test(name)) {
+            byte[] start = isShortened ? entry.value() : entry.valueStart(Item.headerBytes(name));
+            Item item = new Item(this, name, entry.key()).readHeader(start);
+            if (!item.hasExpired() && (!isShortened || wanted.test(item.name()))) {
+                visitor.accept(item);
+            }
+        }
     }
 
     private boolean hasEntries() {
@@ -255,11 +297,20 @@ public final class Database {
         return Bytes.concat(new byte[] {keyspace.partition(index)}, key);
     }
 
+    private byte[] entryKey(byte[] name) {
+        long position = cursorOf(Slots.of(name)) | keyspace.hash(name) >>> Slots.BITS;
+        return entryKey(position, Names.stored(name));
+    }
+
     private byte[] entryKey(long position, byte[] storedName) {
         return ByteBuffer.allocate(KEY_PREFIX_BYTES + storedName.length)
                 .putLong((long) keyspace.partition(index) << 56 | position)
                 .put(storedName)
                 .array();
+    }
+
+    private static byte[] storedName(byte[] entryKey) {
+        return Arrays.copyOfRange(entryKey, KEY_PREFIX_BYTES, entryKey.length);
     }
 
     private static long positionOf(byte[] entryKey) {

@@ -1,10 +1,12 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry has a type, a deadline, a size and a <i>body</i>, which only the type interprets. A
  * small value is inline in the body. A large one has elements, and the body may describe them.
+ *
+ * <p>A <i>header</i> is a handle whose body has not been read. Its value can be replaced or
+ * deleted, but neither read nor saved.
  */
 public final class Item {
     public static final long NO_DEADLINE = Write.NO_DEADLINE;
@@ -28,6 +33,9 @@ public final class Item {
     private static final Type[] TYPES = Type.values();
     private static final long NO_ID = 0;
 
+    /** The most bytes that precede an entry's body, apart from the content of a long name. */
+    private static final int HEADER_BYTES_MAX = 1 + 2 * Long.BYTES + 2 * Varints.BYTES_MAX;
+
     private final Database database;
     private final byte[] entryKey;
     private byte[] name;
@@ -35,24 +43,41 @@ public final class Item {
     private long deadline = NO_DEADLINE;
     private long id = NO_ID;
     private long size;
-    private byte[] body = Bytes.EMPTY;
+
+    /** Null in a header. */
+    private byte @Nullable [] body = Bytes.EMPTY;
 
     // What the overlay has.
     private boolean stored;
     private long storedDeadline = NO_DEADLINE;
 
-    Item(Database database, byte[] name, byte[] entryKey, byte @Nullable [] entry) {
+    /** Creates the handle of an absent key. */
+    Item(Database database, byte[] name, byte[] entryKey) {
         this.database = database;
         this.name = name;
         this.entryKey = entryKey;
-        if (entry != null) {
-            decode(entry);
-        }
     }
 
-    static Item ofEntry(Database database, byte[] entryKey, byte @Nullable [] entry) {
-        byte[] name = Arrays.copyOfRange(entryKey, Database.KEY_PREFIX_BYTES, entryKey.length);
-        return new Item(database, name, entryKey, entry);
+    /** Returns how much of a key's entry {@link #readHeader} needs. */
+    static long headerBytes(byte[] name) {
+        return HEADER_BYTES_MAX + (Names.isLong(name.length) ? (long) name.length : 0);
+    }
+
+    /** Takes the state from an entry, unless that is null. Returns this handle. */
+    Item read(byte @Nullable [] entry) {
+        if (entry != null) {
+            body = Arrays.copyOfRange(entry, decodeHeader(entry), entry.length);
+        }
+        return this;
+    }
+
+    /** Like {@link #read}, but makes this handle a header, for which an entry's start suffices. */
+    Item readHeader(byte @Nullable [] entryStart) {
+        if (entryStart != null) {
+            decodeHeader(entryStart);
+            body = null;
+        }
+        return this;
     }
 
     public byte[] name() {
@@ -75,6 +100,14 @@ public final class Item {
         return type;
     }
 
+    /** Returns this handle, and fails the command if the key exists with another type. */
+    public Item require(Type wanted) {
+        if (exists() && type != wanted) {
+            throw CommandException.wrongType();
+        }
+        return this;
+    }
+
     /** Returns the last millisecond since the epoch in which the key is live, or NO_DEADLINE. */
     public long deadline() {
         return deadline;
@@ -95,7 +128,7 @@ public final class Item {
 
     /** Returns the body, which the caller must not modify. */
     public byte[] body() {
-        return body;
+        return Objects.requireNonNull(body, "a header has no body");
     }
 
     public void setBody(byte[] body) {
@@ -228,7 +261,7 @@ public final class Item {
      * readable. It must be passed to {@link #install}, and never be saved.
      */
     public Item draft() {
-        return new Item(database, name, entryKey, null);
+        return new Item(database, name, entryKey);
     }
 
     /** Replaces any value with a {@link #draft}, and removes the deadline. The caller saves. */
@@ -277,7 +310,7 @@ public final class Item {
         type = source.type;
         deadline = source.deadline;
         size = source.size;
-        body = source.body;
+        body = source.body();
     }
 
     private void forget() {
@@ -307,7 +340,7 @@ public final class Item {
                                 + (id != NO_ID ? Long.BYTES : 0)
                                 + (hasName ? Varints.prefixedLength(name) : 0)
                                 + Varints.length(size)
-                                + body.length);
+                                + body().length);
         entry.put(
                 (byte)
                         (type.code()
@@ -324,10 +357,11 @@ public final class Item {
             Varints.putPrefixed(entry, name);
         }
         Varints.put(entry, size);
-        return entry.put(body).array();
+        return entry.put(body()).array();
     }
 
-    private void decode(byte[] bytes) {
+    /** Returns the offset of the body. */
+    private int decodeHeader(byte[] bytes) {
         ByteBuffer entry = ByteBuffer.wrap(bytes);
         int flags = entry.get();
         type = TYPES[flags & TYPE_MASK];
@@ -337,8 +371,8 @@ public final class Item {
             name = Varints.getPrefixed(entry);
         }
         size = Varints.get(entry);
-        body = Arrays.copyOfRange(bytes, entry.position(), bytes.length);
         stored = true;
         storedDeadline = deadline;
+        return entry.position();
     }
 }

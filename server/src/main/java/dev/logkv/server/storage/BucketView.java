@@ -68,6 +68,11 @@ public final class BucketView {
         return read(key, overlay::copy);
     }
 
+    /** Like {@link #get}, but the result may lack the bytes beyond a length. */
+    public byte @Nullable [] getStart(byte[] key, long length) {
+        return read(key, value -> overlay.copyStart(value, length));
+    }
+
     private byte @Nullable [] read(byte[] key, Function<MemorySegment, byte[]> copier) {
         Write pending = writes.isEmpty() ? null : writes.get(new Bytes(key));
         if (pending != null) {

@@ -239,6 +239,11 @@ public final class Overlay {
         return value.toArray(ValueLayout.JAVA_BYTE);
     }
 
+    /** Copies a stored value up to a length. */
+    byte[] copyStart(MemorySegment value, long length) {
+        return copy(value.asSlice(0, Math.min(length, value.byteSize())));
+    }
+
     private void checkFits(long size, String subject) {
         if (size > commandBytesMax) {
             throw CommandException.tooLarge(subject, commandBytesMax);

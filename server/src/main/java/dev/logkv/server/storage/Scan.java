@@ -74,6 +74,13 @@ public final class Scan implements AutoCloseable {
         return value != null ? value : overlay.copy(Objects.requireNonNull(cursor).value());
     }
 
+    /** Like {@link #value}, but the result may lack the bytes beyond a length. */
+    public byte[] valueStart(long length) {
+        return value != null
+                ? value
+                : overlay.copyStart(Objects.requireNonNull(cursor).value(), length);
+    }
+
     /**
      * Returns when the current entry expires in epoch milliseconds, or {@link Write#NO_DEADLINE}.
      */

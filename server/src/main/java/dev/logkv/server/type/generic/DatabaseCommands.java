@@ -10,11 +10,11 @@ import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Database;
-import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The commands on a whole database. */
 final class DatabaseCommands {
@@ -63,33 +63,32 @@ final class DatabaseCommands {
 
     /** Passes the names of a page on, and returns the next cursor, which may be another shard's. */
     private static long scan(Call call, long cursor, ScanOptions options, Consumer<byte[]> page) {
-        Consumer<Item> visitor =
-                item -> {
-                    if (options.matches(item.name())
-                            && (options.type() == null
-                                    || options.type().equals(item.type().name()))) {
-                        page.accept(item.name());
-                    }
-                };
-        long next = call.database().scan(cursor, options.count(), visitor);
+        Database database = call.database();
+        String type = options.type();
+        long next =
+                type == null
+                        ? database.scanNames(cursor, options.count(), options::matches, page)
+                        : database.scan(
+                                cursor,
+                                options.count(),
+                                options::matches,
+                                item -> {
+                                    if (type.equals(item.type().name())) {
+                                        page.accept(item.name());
+                                    }
+                                });
         return next == 0 && Database.isCursor(cursor)
                 ? Database.cursorOf(call.caller().nextScanSlot())
                 : next;
     }
 
     private static void keys(Call call) {
-        Consumer<Consumer<byte[]>> matches =
-                names ->
-                        call.database()
-                                .scan(
-                                        0,
-                                        Long.MAX_VALUE,
-                                        item -> {
-                                            if (Glob.matches(call.argument(1), item.name())) {
-                                                names.accept(item.name());
-                                            }
-                                        });
-        call.reply().countedBulks(matches, call.reply()::array);
+        byte[] pattern = call.argument(1);
+        Predicate<byte[]> wanted = name -> Glob.matches(pattern, name);
+        call.reply()
+                .countedBulks(
+                        names -> call.database().scanNames(0, Long.MAX_VALUE, wanted, names),
+                        call.reply()::array);
     }
 
     private static void flush(Call call, int first, int count) {

@@ -99,7 +99,7 @@ final class ExpiryCommands {
     }
 
     private static void report(Call call, TimeForm form) {
-        Item item = call.item(1);
+        Item item = call.header(1);
         if (item.deadline() != Item.NO_DEADLINE) {
             call.reply().integer(form.express(item.deadline(), call.now()));
         } else {

@@ -59,7 +59,7 @@ public final class KeyCommands {
         group.read("type", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().status(call.item(1).type().label()));
+                .runs(call -> call.reply().status(call.header(1).type().label()));
         // These grow because the new name can be as long as a value.
         group.grow("rename", 3, "key newkey")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
@@ -87,7 +87,7 @@ public final class KeyCommands {
     private static void countKeys(Call call, Predicate<Item> action) {
         long count = 0;
         for (int i = 1; i < call.count(); i++) {
-            count += action.test(call.item(i)) ? 1 : 0;
+            count += action.test(call.header(i)) ? 1 : 0;
         }
         call.reply().integer(count);
     }
@@ -102,7 +102,7 @@ public final class KeyCommands {
         if (!source.exists()) {
             throw CommandException.noSuchKey();
         }
-        Item target = call.item(2);
+        Item target = call.header(2);
         if (target.key().equals(source.key()) || (target.exists() && !replaces)) {
             return false;
         }
@@ -153,7 +153,7 @@ public final class KeyCommands {
         if (source.key().equals(new Key(database.index(), name))) {
             throw new CommandException("ERR source and destination objects are the same");
         }
-        return database.item(name);
+        return database.header(name);
     }
 
     /** Reports the Redis encoding that is closest to the stored one. */
@@ -175,7 +175,7 @@ public final class KeyCommands {
     }
 
     private static void refcount(Call call) {
-        if (call.item(2).exists()) {
+        if (call.header(2).exists()) {
             call.reply().integer(1);
         } else {
             call.reply().nil();

@@ -46,7 +46,7 @@ public final class HashCommands {
         group.read("hlen", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(hash(call).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.HASH).size()));
         group.read("hexists", 3, "key field")
                 .key(ANY)
                 .ordinary(FAST)

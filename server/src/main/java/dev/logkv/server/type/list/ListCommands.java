@@ -29,7 +29,7 @@ public final class ListCommands {
         group.read("llen", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(call.item(1, Type.LIST).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.LIST).size()));
         group.read("lindex", 3, "key index").key(READ).ordinary().runs(ListCommands::lindex);
         group.read("lrange", 4, "key start stop").key(READ).ordinary().runs(ListCommands::lrange);
         group.read("lpos", -3, "key element [RANK rank] [COUNT num-matches] [MAXLEN len]")

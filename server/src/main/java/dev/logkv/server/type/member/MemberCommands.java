@@ -63,7 +63,7 @@ public final class MemberCommands {
      * as a draft, so the key may also be a source. The command's name is also that of its event.
      */
     public static void store(Call call, Consumer<Item> builder) {
-        Item destination = call.item(1);
+        Item destination = call.header(1);
         Item draft = destination.draft();
         builder.accept(draft);
         if (draft.exists()) {

@@ -43,7 +43,7 @@ public final class SetCommands {
         group.read("scard", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(set(call).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.SET).size()));
         group.read("sismember", 3, "key member")
                 .key(ANY)
                 .ordinary(FAST)

@@ -34,7 +34,7 @@ public final class StreamCommands {
         group.read("xlen", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(call.item(1, Type.STREAM).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.STREAM).size()));
         group.read("xrange", -4, "key start end [COUNT count]")
                 .key(READ)
                 .ordinary()

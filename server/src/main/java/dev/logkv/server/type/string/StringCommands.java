@@ -78,7 +78,7 @@ public final class StringCommands {
         group.read("strlen", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(call.item(1, Type.STRING).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.STRING).size()));
         group.read("getrange", 4, "key start end")
                 .key(READ)
                 .ordinary()
@@ -165,7 +165,7 @@ public final class StringCommands {
 
     private static void set(Call call) {
         SetOptions options = SetOptions.parse(call, 3, SET_WORDS);
-        Item item = options.has("GET") ? call.item(1, Type.STRING) : call.item(1);
+        Item item = options.has("GET") ? call.item(1, Type.STRING) : call.header(1);
         boolean forbidden = options.forbids(item.exists());
         if (options.has("GET")) {
             reply(call, item);
@@ -187,7 +187,7 @@ public final class StringCommands {
 
     private static void setex(Call call, TimeForm form) {
         long deadline = form.positiveDeadline(call, 2);
-        store(call.item(1), call.argument(3), deadline);
+        store(call.header(1), call.argument(3), deadline);
         call.reply().ok();
     }
 
@@ -207,12 +207,12 @@ public final class StringCommands {
             throw CommandException.wrongArity(call.command().name());
         }
         for (int i = 1; onlyIfAbsent && i < call.count(); i += 2) {
-            if (call.item(i).exists()) {
+            if (call.header(i).exists()) {
                 return false;
             }
         }
         for (int i = 1; i < call.count(); i += 2) {
-            store(call.item(i), call.argument(i + 1), Item.NO_DEADLINE);
+            store(call.header(i), call.argument(i + 1), Item.NO_DEADLINE);
         }
         return true;
     }

@@ -63,7 +63,7 @@ public final class SortedSetCommands {
         group.read("zcard", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
-                .runs(call -> call.reply().integer(sortedSet(call).size()));
+                .runs(call -> call.reply().integer(call.header(1).require(Type.ZSET).size()));
         group.read("zscore", 3, "key member")
                 .key(READ)
                 .ordinary(FAST)
