@@ -9,11 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the child processes and the temporary directory of a run. Closing it, which a shutdown hook
- * also does, kills the processes, removes the control group and deletes the directory.
+ * also does, kills the processes, removes the control groups and deletes the directory.
  */
 final class Sandbox implements AutoCloseable {
 
@@ -22,7 +21,7 @@ final class Sandbox implements AutoCloseable {
     private final Path directory;
     private final Duration timeout;
     private final List<Process> children = new ArrayList<>();
-    private @Nullable MemoryGroup group;
+    private final List<MemoryGroup> groups = new ArrayList<>();
     private boolean closed;
 
     /** A child process, and the file that receives its standard output and error. */
@@ -77,11 +76,11 @@ final class Sandbox implements AutoCloseable {
         return Files.createTempDirectory(directory, "store-");
     }
 
-    /** Creates the run's one control group, which outlives the child processes. */
+    /** Creates a control group, which outlives the child processes. */
     synchronized MemoryGroup limitMemory(long mebibytes) throws IOException {
         checkOpen();
-        group = MemoryGroup.create(mebibytes);
-        return group;
+        groups.add(MemoryGroup.create(mebibytes));
+        return groups.getLast();
     }
 
     synchronized Child start(String name, List<String> command) throws IOException {
@@ -122,7 +121,10 @@ final class Sandbox implements AutoCloseable {
         }
         closed = true;
         children.forEach(Sandbox::kill);
-        try (var _ = group) {
+        try {
+            for (MemoryGroup group : groups) {
+                group.close();
+            }
             Trees.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,0 +1,76 @@
+package dev.logkv.benchmarks.server;
+
+import java.io.IOException;
+import java.util.List;
+
+/** The data sets of {@link BeyondMemory}. Each takes about the same space on disk. */
+enum ColdData {
+    STRINGS(400),
+    /** As many hashes as each has fields, because redis-benchmark has one range for both. */
+    HASHES(400),
+    LARGE(4096),
+    /** Each value repeats its first half. */
+    LZ4(400);
+
+    /** A prime, so that the load visits every index once, in scattered order. */
+    private static final long STRIDE = 1_000_003;
+
+    private static final int BATCH = 500;
+
+    private final int randomBytes;
+
+    ColdData(int randomBytes) {
+        this.randomBytes = randomBytes;
+    }
+
+    /** Returns the range of redis-benchmark's random numbers for some bytes of values. */
+    int range(long bytes) {
+        long values = bytes / randomBytes;
+        return Math.toIntExact(this == HASHES ? (long) Math.sqrt((double) values) : values);
+    }
+
+    int count(int range) {
+        return this == HASHES ? range * range : range;
+    }
+
+    String value(int index) {
+        return new Dataset(randomBytes).value(index).repeat(this == LZ4 ? 2 : 1);
+    }
+
+    List<String> randomRead() {
+        String any = "key:__rand_int__";
+        return this == HASHES ? List.of("HGET", any, any) : List.of("GET", any);
+    }
+
+    String[] read(int index, int range) {
+        return this == HASHES
+                ? new String[] {"HGET", key(index / range), key(index % range)}
+                : new String[] {"GET", key(index)};
+    }
+
+    /** Writes everything through one pipelined connection, and checks every reply. */
+    void load(Connection connection, int range) throws IOException {
+        int count = count(range);
+        long stride = count % STRIDE == 0 ? 1 : STRIDE;
+        int sent = 0;
+        for (int acknowledged = 0; acknowledged < count; acknowledged++) {
+            if (sent < count && sent - acknowledged <= BATCH) {
+                for (int end = Math.min(count, sent + BATCH); sent < end; sent++) {
+                    int index = (int) (sent * stride % count);
+                    if (this == HASHES) {
+                        connection.send(
+                                "HSET", key(index / range), key(index % range), value(index));
+                    } else {
+                        connection.send("SET", key(index), value(index));
+                    }
+                }
+                connection.flush();
+            }
+            connection.expectReply(this == HASHES ? "1" : "OK", "the load");
+        }
+    }
+
+    private static String key(int index) {
+        return RedisBenchmark.key(index);
+    }
+}
