@@ -16,6 +16,8 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.backup to
             dev.logkv.testkit;
+    exports dev.logkv.engine.cache to
+            dev.logkv.testkit;
     exports dev.logkv.engine.codec to
             dev.logkv.testkit;
     exports dev.logkv.engine.compaction to

@@ -42,6 +42,7 @@ import java.util.Optional;
  *     takes, flushed or not, unless a snapshot can see it. It includes the parts of value segments
  *     whose small values were flushed to tables. It is measured by sampling, about once a second
  *     during writes, and is usually within 3% of the store's size
+ * @param cache the block cache and the disk reads
  */
 public record Stats(
         long sequence,
@@ -66,7 +67,60 @@ public record Stats(
         Optional<String> readOnlyReason,
         List<CorruptFile> corruptFiles,
         long refusedWrites,
-        long reclaimableBytes) {
+        long reclaimableBytes,
+        Cache cache) {
+
+    /** Creates metrics with an unused cache. */
+    public Stats(
+            long sequence,
+            int buckets,
+            List<SegmentStats> segments,
+            long logBytes,
+            long diskBytes,
+            long freeBytes,
+            long entries,
+            long indexBytes,
+            long memoryBudget,
+            long unsyncedBytes,
+            long syncs,
+            long syncedWrites,
+            long rollStallMicrosMax,
+            int snapshots,
+            long oldestSnapshotAgeMillis,
+            int cursors,
+            long oldestCursorAgeMillis,
+            TreeStats tree,
+            List<TaskStats> tasks,
+            Optional<String> readOnlyReason,
+            List<CorruptFile> corruptFiles,
+            long refusedWrites,
+            long reclaimableBytes) {
+        this(
+                sequence,
+                buckets,
+                segments,
+                logBytes,
+                diskBytes,
+                freeBytes,
+                entries,
+                indexBytes,
+                memoryBudget,
+                unsyncedBytes,
+                syncs,
+                syncedWrites,
+                rollStallMicrosMax,
+                snapshots,
+                oldestSnapshotAgeMillis,
+                cursors,
+                oldestCursorAgeMillis,
+                tree,
+                tasks,
+                readOnlyReason,
+                corruptFiles,
+                refusedWrites,
+                reclaimableBytes,
+                new Cache(0, 0, 0, 0, 0, new Latencies.Latency(0, 0, 0, List.of())));
+    }
 
     /** Creates metrics without reclaimable bytes. */
     public Stats(
@@ -164,6 +218,27 @@ public record Stats(
                 List.of(),
                 0);
     }
+
+    /**
+     * The metrics of the block cache, which has decompressed blocks, and blocks and values of
+     * stores that exceed memory. All stores with the same {@link Resources} share it and report the
+     * same figures, so do not add them up. The counters start with those resources.
+     *
+     * @param hits the reads of a block or value that the cache has served
+     * @param misses the reads that it has not; the page cache may have served them
+     * @param bytes the memory in use, in bytes
+     * @param capacityBytes the current limit for {@code bytes}
+     * @param diskReadsInFlight the number of {@code diskReads} in progress
+     * @param diskReads the read calls for misses. Outside {@link CacheOnly}, they include those
+     *     that the page cache has served. Long scans and compactions are not included
+     */
+    public record Cache(
+            long hits,
+            long misses,
+            long bytes,
+            long capacityBytes,
+            int diskReadsInFlight,
+            Latencies.Latency diskReads) {}
 
     /**
      * A table or value segment that does not match its checksums. The store stays writable. It

@@ -25,7 +25,7 @@ final class LayerRule {
             List.of(
                     Set.of(API),
                     Set.of("fs", "codec", "task", "measure"),
-                    Set.of("typed"),
+                    Set.of("typed", "cache"),
                     Set.of("entry"),
                     Set.of("log", "memtable", "table"),
                     Set.of("log.retention", "log.values"),

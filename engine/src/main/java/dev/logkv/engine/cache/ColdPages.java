@@ -1,7 +1,6 @@
-package dev.logkv.engine.fs;
+package dev.logkv.engine.cache;
 
-import java.lang.foreign.MemorySegment;
-import org.jspecify.annotations.Nullable;
+import dev.logkv.CacheOnly;
 
 /**
  * Readahead for a memory-mapped file: loads pages with read calls before they are accessed through
@@ -17,24 +16,15 @@ public final class ColdPages {
     private static final long PIECE_BYTES = 16 << 10;
     private static final long AHEAD_BYTES_MAX = 1 << 20;
 
-    private final @Nullable Residency residency;
-    private final String name;
-    private final MemorySegment file;
+    private final CachedFile file;
 
-    /** The range that was loaded last. */
-    private record Window(long from, long to) {}
+    /** The range that was loaded last, and the {@linkplain ReadResources#epoch epoch} of that. */
+    private record Window(long from, long to, int epoch) {}
 
-    private Window last;
+    private Window last = new Window(0, 0, 0);
 
-    /**
-     * @param residency performs the loads, or null to rely on page faults
-     * @param file the mapping of the whole file
-     */
-    public ColdPages(@Nullable Residency residency, String name, MemorySegment file) {
-        this.residency = residency;
-        this.name = name;
+    public ColdPages(CachedFile file) {
         this.file = file;
-        this.last = new Window(0, 0);
     }
 
     /**
@@ -42,24 +32,37 @@ public final class ColdPages {
      * then loaded exactly what it needs.
      */
     public void loadFirst(long offset, long bytes) {
-        if (residency != null && !residency.isScarce()) {
+        if (!file.isScarce()) {
             load(offset, bytes);
         }
     }
 
-    /** Loads a range and its surroundings, unless they are in the page cache. */
+    /**
+     * Loads a range and its surroundings, unless they are in the page cache.
+     *
+     * @throws dev.logkv.CacheMiss if the range itself is not, and the thread must not wait
+     */
     public void load(long offset, long bytes) {
         Window known = last;
         long end = offset + bytes;
-        if (residency == null || (offset >= known.from && end <= known.to)) {
+        int epoch = file.epoch();
+        boolean isSequential =
+                offset >= known.from && offset <= known.to && epoch - known.epoch < 2;
+        if (isSequential && end <= known.to) {
             return;
         }
-        boolean isSequential = offset >= known.from && offset <= known.to;
         long from = isSequential ? known.to : offset & -PIECE_BYTES;
         long ahead =
                 isSequential ? Math.min(2 * (known.to - known.from), AHEAD_BYTES_MAX) : PIECE_BYTES;
-        long to = Math.min(Math.max(end, from + ahead), file.byteSize());
-        residency.load(name, file, from, to - from);
-        last = new Window(from, to);
+        long to = Math.min(Math.max(end, from + ahead), file.mapping().byteSize());
+        if (!CacheOnly.isActive()) {
+            file.load(from, to - from);
+        } else if (!file.isResident(from, to - from)) {
+            if (file.isResident(offset, bytes)) {
+                return;
+            }
+            throw file.missOf(from, to - from);
+        }
+        last = new Window(from, to, epoch);
     }
 }

@@ -1,11 +1,10 @@
-package dev.logkv.engine.fs;
+package dev.logkv.engine.cache;
 
-import java.lang.foreign.MemorySegment;
+import dev.logkv.engine.fs.Directory;
 
 /**
- * Tracks whether a store's tables and values exceed the memory available for the page cache. If
- * they do, point reads load exactly the pages that they need, because the readahead of a page fault
- * would evict useful pages. Scans and compactions benefit from readahead and use {@link ColdPages}.
+ * One store's part in its {@link ReadResources}. Memory is <i>scarce</i> for it if the tables and
+ * values of all those stores together exceed the memory that is left for the page cache.
  *
  * <p>A residency check takes microseconds, which is negligible for a disk read but expensive for a
  * cached one. So while everything fits, only the store's internal reads check, and the first access
@@ -20,45 +19,94 @@ public final class Residency {
     private static final long PAGE_CACHE_PART = 8;
 
     private final Directory directory;
+    private final ReadResources shared;
+    private final long budget;
 
-    /** Memory that is unavailable to the page cache: the heap and the memtables. */
-    private final long otherBytes;
-
+    private volatile long fileBytes;
+    private volatile long memtableBytes;
+    private volatile long memoryBytes = Long.MAX_VALUE;
     private volatile boolean scarce;
 
-    /**
-     * @param otherBytes the most memory that the process may use apart from the page cache
-     */
-    public Residency(Directory directory, long otherBytes) {
+    private Residency(Directory directory, ReadResources shared, long budget) {
         this.directory = directory;
-        this.otherBytes = otherBytes;
+        this.shared = shared;
+        this.budget = budget;
     }
 
     /**
-     * Updates {@link #isScarce} for a total file size. Reads the memory limits, which takes about a
-     * millisecond.
+     * Adds a store to a group, until {@link #close}.
+     *
+     * @param memoryBudget the store's own budget, in bytes
      */
-    public void update(long fileBytes) {
-        if (fileBytes == 0) {
-            scarce = false;
-            return;
-        }
-        long all = directory.memoryBytes();
-        scarce = fileBytes > Math.max(all - otherBytes, all / PAGE_CACHE_PART);
+    public static Residency open(Directory directory, ReadResources shared, long memoryBudget) {
+        Residency residency = new Residency(directory, shared, shared.budgetFor(memoryBudget));
+        shared.add(residency);
+        return residency;
     }
 
-    /** Returns whether to {@link #load} before a point read. */
+    /**
+     * Reports the total size of the store's tables and values. Reads the memory limits, which takes
+     * about a millisecond.
+     */
+    public void update(long bytes) {
+        if (bytes > 0) {
+            memoryBytes = directory.memoryBytes();
+        }
+        fileBytes = bytes;
+        shared.rebalance();
+    }
+
+    /** Reports the memory that the store's memtables take from the budget. */
+    public void updateMemtables(long bytes) {
+        memtableBytes = bytes;
+        shared.rebalance();
+    }
+
+    /** Reports a file that was just written through the page cache. */
+    public void written(long bytes) {
+        shared.displaced(bytes);
+    }
+
     public boolean isScarce() {
         return scarce;
     }
 
-    /**
-     * Loads a range of a file into the page cache.
-     *
-     * @return whether any page was not resident; its content may have changed on disk
-     * @throws IllegalStateException if the file was closed
-     */
-    public boolean load(String name, MemorySegment file, long offset, long bytes) {
-        return directory.load(name, file, offset, bytes);
+    public ReadResources shared() {
+        return shared;
+    }
+
+    /** Leaves the group. The last store to leave frees the block cache. */
+    public void close() {
+        shared.remove(this);
+    }
+
+    Directory directory() {
+        return directory;
+    }
+
+    void setScarce(boolean isScarce) {
+        scarce = isScarce;
+    }
+
+    long budget() {
+        return budget;
+    }
+
+    long fileBytes() {
+        return fileBytes;
+    }
+
+    long memtableBytes() {
+        return memtableBytes;
+    }
+
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
+    long pageCacheBytes() {
+        long all = memoryBytes;
+        long beside = Math.max(0, all - ReadResources.HEAP_BYTES) - budget;
+        return Math.max(beside, all / PAGE_CACHE_PART);
     }
 }

@@ -138,6 +138,17 @@ public interface Directory extends AutoCloseable {
     boolean load(String name, MemorySegment mapping, long offset, long bytes);
 
     /**
+     * Returns false if a range of a mapped file is known not to be in the page cache. Any thread
+     * may call this.
+     *
+     * @param mapping the mapping of the whole file
+     */
+    boolean isResident(String name, MemorySegment mapping, long offset, long bytes);
+
+    /** Opens a file for positional reads. Any thread may call this. */
+    PositionalReader openReader(String name) throws IOException;
+
+    /**
      * Returns the memory available to this process and its page cache, in bytes: the machine's
      * memory or the container's limit.
      */

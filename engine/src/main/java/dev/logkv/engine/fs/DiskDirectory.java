@@ -264,6 +264,16 @@ final class DiskDirectory implements Directory {
     }
 
     @Override
+    public boolean isResident(String name, MemorySegment mapping, long offset, long bytes) {
+        return PageCache.isResident(mapping, offset, bytes);
+    }
+
+    @Override
+    public PositionalReader openReader(String name) throws IOException {
+        return new DiskReader(resolve(name));
+    }
+
+    @Override
     public long memoryBytes() {
         return memoryOfProcess();
     }

@@ -184,8 +184,18 @@ final class MemoryDirectory implements Directory {
     }
 
     @Override
+    public boolean isResident(String name, MemorySegment mapping, long offset, long bytes) {
+        return true;
+    }
+
+    @Override
+    public PositionalReader openReader(String name) throws IOException {
+        throw new IOException("a file in memory is read through its mapping");
+    }
+
+    @Override
     public long memoryBytes() {
-        return DiskDirectory.memoryOfProcess();
+        return Long.MAX_VALUE; // its files are never evicted
     }
 
     @Override

@@ -11,10 +11,15 @@ final class PageCache {
     /** Maximum bytes per read call. Chunks that are already resident are skipped. */
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** Whether the OS reports page residency. Windows always reports pages as not resident. */
-    private static final boolean IS_KNOWN = !System.getProperty("os.name").startsWith("Windows");
+    /** Windows always reports pages as not resident. */
+    static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
 
     private PageCache() {}
+
+    /** See {@link Directory#isResident}. */
+    static boolean isResident(MemorySegment mapping, long offset, long bytes) {
+        return IS_WINDOWS || mapping.asSlice(offset, bytes).isLoaded();
+    }
 
     /**
      * Loads a range of a file unless it is resident.
@@ -41,6 +46,6 @@ final class PageCache {
         } catch (IOException e) {
             // the access through the mapping reports the error
         }
-        return IS_KNOWN;
+        return !IS_WINDOWS;
     }
 }

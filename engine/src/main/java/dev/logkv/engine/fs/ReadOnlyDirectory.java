@@ -96,6 +96,16 @@ class ReadOnlyDirectory implements Directory {
     }
 
     @Override
+    public boolean isResident(String name, MemorySegment mapping, long offset, long bytes) {
+        return directory.isResident(name, mapping, offset, bytes);
+    }
+
+    @Override
+    public PositionalReader openReader(String name) throws IOException {
+        return directory.openReader(name);
+    }
+
+    @Override
     public long memoryBytes() {
         return directory.memoryBytes();
     }

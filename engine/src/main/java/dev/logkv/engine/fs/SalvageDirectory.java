@@ -62,4 +62,9 @@ public final class SalvageDirectory extends ReadOnlyDirectory {
     public boolean load(String name, MemorySegment mapping, long offset, long bytes) {
         return mapping.isMapped() && super.load(name, mapping, offset, bytes);
     }
+
+    @Override
+    public boolean isResident(String name, MemorySegment mapping, long offset, long bytes) {
+        return !mapping.isMapped() || super.isResident(name, mapping, offset, bytes);
+    }
 }

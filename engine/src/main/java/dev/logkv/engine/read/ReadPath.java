@@ -2,6 +2,7 @@ package dev.logkv.engine.read;
 
 import dev.logkv.Entry;
 import dev.logkv.Range;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
@@ -42,6 +43,7 @@ public final class ReadPath {
     private final InstantSource clock;
     private final Measures measures;
     private final Meter gets;
+    private final Residency residency;
     private final long hashSeed;
 
     /** Whether reads verify the bytes that they use, even if those were verified earlier. */
@@ -57,6 +59,7 @@ public final class ReadPath {
             Leaks leaks,
             InstantSource clock,
             Measures measures,
+            Residency residency,
             long hashSeed,
             boolean verifies) {
         this.verifies = verifies;
@@ -67,6 +70,7 @@ public final class ReadPath {
         this.clock = clock;
         this.measures = measures;
         this.gets = measures.gets();
+        this.residency = residency;
         this.hashSeed = hashSeed;
         this.fork = null;
     }
@@ -80,6 +84,7 @@ public final class ReadPath {
         this.clock = other.clock;
         this.measures = other.measures;
         this.gets = other.gets;
+        this.residency = other.residency;
         this.hashSeed = other.hashSeed;
         this.fork = fork;
     }
@@ -219,23 +224,11 @@ public final class ReadPath {
         try {
             long now = clock.millis();
             long visible = visible(sequence);
-            List<byte @Nullable []> values = new ArrayList<>(keys.size());
             byte[][] all = keys.toArray(byte[][]::new);
-            MultiGet ahead =
-                    new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, all.length));
-            for (int from = 0; from < all.length; from += MultiGet.KEYS) {
-                int count = Math.min(MultiGet.KEYS, all.length - from);
-                ahead.search(all, from, count, verifies);
-                for (int i = 0; i < count; i++) {
-                    byte[] key = all[from + i];
-                    Operation found = ahead.find(i, key, visible);
-                    if (found == null && !ahead.isAbsent(i)) {
-                        found = KeySearch.find(view, ahead.hash(i), bucket, key, visible, verifies);
-                    }
-                    values.add(
-                            found != null && found.isLiveAt(now) ? copyOfValue(found, view) : null);
-                }
-            }
+            List<byte @Nullable []> values =
+                    residency.isScarce() && all.length > 1
+                            ? copiesFromDisk(view, bucket, all, visible, now)
+                            : copiesFromMemory(view, bucket, all, visible, now);
             settle(view);
             return values;
         } catch (RuntimeException | Error e) {
@@ -243,6 +236,49 @@ public final class ReadPath {
         } finally {
             reads.end(read);
         }
+    }
+
+    private List<byte @Nullable []> copiesFromMemory(
+            View view, int bucket, byte[][] keys, long visible, long now) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.length);
+        MultiGet ahead = new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, keys.length));
+        for (int from = 0; from < keys.length; from += MultiGet.KEYS) {
+            int count = Math.min(MultiGet.KEYS, keys.length - from);
+            ahead.search(keys, from, count, verifies);
+            for (int i = 0; i < count; i++) {
+                byte[] key = keys[from + i];
+                Operation found = ahead.find(i, key, visible);
+                if (found == null && !ahead.isAbsent(i)) {
+                    found = KeySearch.find(view, ahead.hash(i), bucket, key, visible, verifies);
+                }
+                values.add(liveValue(found, view, now));
+            }
+        }
+        return values;
+    }
+
+    private List<byte @Nullable []> copiesFromDisk(
+            View view, int bucket, byte[][] keys, long visible, long now) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.length);
+        while (values.size() < keys.length) {
+            values.add(null);
+        }
+        for (int from = 0; from < keys.length; from += MultiGet.KEYS) {
+            Prefetch.run(
+                    residency.shared().parallel(),
+                    from,
+                    Math.min(from + MultiGet.KEYS, keys.length),
+                    i -> {
+                        long hash = KeyHash.of(hashSeed, bucket, keys[i]);
+                        Operation found = find(view, hash, bucket, keys[i], visible);
+                        values.set(i, liveValue(found, view, now));
+                    });
+        }
+        return values;
+    }
+
+    private byte @Nullable [] liveValue(@Nullable Operation found, View view, long now) {
+        return found != null && found.isLiveAt(now) ? copyOfValue(found, view) : null;
     }
 
     /** Applies a function to the value that a key had at a sequence number. */

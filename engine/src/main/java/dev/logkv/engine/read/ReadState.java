@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,8 @@ public final class ReadState {
 
     private final Signal unpinned;
 
+    private volatile Consumer<View> onUpdate = _ -> {};
+
     /** The state that owns the view if this one is frozen by {@link #stayingAt}; otherwise null. */
     private final @Nullable ReadState origin;
 
@@ -80,12 +83,18 @@ public final class ReadState {
         return view;
     }
 
+    /** Sets a listener that gets each new view before it is published. */
+    public void onUpdate(Consumer<View> listener) {
+        onUpdate = listener;
+    }
+
     /** Atomically replaces the view by one that is derived from it. */
     public void update(UnaryOperator<View> change) {
         View replaced;
         synchronized (this) {
             replaced = view;
             View next = change.apply(replaced);
+            onUpdate.accept(next);
             pinned.add(replaced);
             view = next;
         }

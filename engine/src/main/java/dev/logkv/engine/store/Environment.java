@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Options;
 import dev.logkv.Resources;
+import dev.logkv.engine.cache.ReadResources;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.task.Scheduler;
@@ -19,13 +20,25 @@ import java.util.random.RandomGenerator;
  * @param clock the system clock, for append times and by default for expiry
  * @param random the source of store ids and hash seeds
  * @param memory the allocator for memtables
+ * @param reads the block cache and the threads for parallel reads
  */
 public record Environment(
         FileSystem fileSystem,
         Scheduler scheduler,
         InstantSource clock,
         RandomGenerator random,
-        MemoryAllocator memory) {
+        MemoryAllocator memory,
+        ReadResources reads) {
+
+    /** Creates an environment with its own block cache, in which no read uses another thread. */
+    public Environment(
+            FileSystem fileSystem,
+            Scheduler scheduler,
+            InstantSource clock,
+            RandomGenerator random,
+            MemoryAllocator memory) {
+        this(fileSystem, scheduler, clock, random, memory, new ReadResources(Long.MAX_VALUE, 0));
+    }
 
     /**
      * Returns the production environment.
@@ -33,14 +46,15 @@ public record Environment(
      * @param name the store's name, used in thread names
      * @param resources the threads and memory shared with other stores
      */
-    static Environment real(FileSystem fileSystem, String name, Resources resources) {
+    public static Environment real(FileSystem fileSystem, String name, Resources resources) {
         StoreResources shared = StoreResources.of(resources);
         return new Environment(
                 fileSystem,
                 new ThreadScheduler("logkv-" + name + "-", shared.threads()),
                 InstantSource.system(),
                 () -> Entropy.SOURCE.nextLong(),
-                shared.memory());
+                shared.memory(),
+                shared.reads());
     }
 
     /** Returns the clock by which entries expire. {@link #clock} stands for the system clock. */

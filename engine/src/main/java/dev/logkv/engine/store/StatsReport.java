@@ -80,7 +80,8 @@ final class StatsReport {
                     parts.health().readOnlyReason(),
                     parts.tables().corruptFiles().stats(view),
                     parts.measures().refusedWrites(),
-                    reclaimableBytes(parts));
+                    reclaimableBytes(parts),
+                    parts.tables().residency().shared().stats());
         } finally {
             parts.state().unpin(view);
         }

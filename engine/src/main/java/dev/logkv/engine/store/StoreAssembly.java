@@ -140,6 +140,7 @@ final class StoreAssembly {
                                 new SkipHints(options.memoryBudget())),
                         recovered.nextSequence() - 1,
                         toReclaim);
+        state.onUpdate(view -> tables.residency().updateMemtables(view.memoryBytes()));
         PointReads reads = new PointReads();
         Measures measures = new Measures(directory.path().toString());
         Leaks leaks = new Leaks(scheduler, events);
@@ -306,6 +307,7 @@ final class StoreAssembly {
                                 leaks,
                                 environment.expiryClock(options),
                                 measures,
+                                tables.residency(),
                                 manifest.hashSeed(),
                                 options.verifyReads()),
                         new ConflictChecker(state, health, manifest.hashSeed()),

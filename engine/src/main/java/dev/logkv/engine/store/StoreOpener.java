@@ -5,6 +5,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.engine.admin.StoreAdmin;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.ValueSettings;
 import dev.logkv.engine.entry.SegmentId;
@@ -14,7 +15,6 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.fs.MemoryFileSystem;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.log.RecoveredLog;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentSizes;
@@ -211,9 +211,8 @@ public final class StoreOpener {
             StoredManifest.forgetFinishedRestore(directory);
             Manifest manifest = openManifest(directory);
             Residency residency =
-                    new Residency(
-                            directory, Runtime.getRuntime().maxMemory() + options.memoryBudget());
-            // Closes the manifest on failure.
+                    Residency.open(directory, environment.reads(), options.memoryBudget());
+            // Closes the manifest and the residency on failure.
             TableSet tables = TableSet.open(directory, manifest, residency);
             try {
                 return openLog(directory, manifest, tables);

@@ -3,12 +3,12 @@ package dev.logkv.engine.store;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.engine.admin.StoreAdmin;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.ValueSettings;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.tailing.LogFollower;
 import dev.logkv.engine.memtable.Memtable;
@@ -149,10 +149,10 @@ final class StoreReader {
             LogReach reach)
             throws IOException {
         Manifest manifest = Manifest.forReading(directory, stored);
-        Residency residency =
-                new Residency(directory, Runtime.getRuntime().maxMemory() + options.memoryBudget());
         MappedFiles files = new MappedFiles(directory);
         files.check(manifest.version());
+        Residency residency =
+                Residency.open(directory, environment.reads(), options.memoryBudget());
         TableSet tables = TableSet.open(directory, manifest, residency);
         try {
             Followed followed = Followed.open(directory, manifest, environment, options);

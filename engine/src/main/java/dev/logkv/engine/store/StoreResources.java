@@ -1,16 +1,20 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Resources;
+import dev.logkv.engine.cache.ReadResources;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
 import dev.logkv.engine.task.EngineThreads;
 import java.lang.foreign.Arena;
 
 /**
- * The implementation of {@link Resources}: the background threads and the memtable memory that a
- * group of stores shares.
+ * The implementation of {@link Resources}: the background threads, the memtable memory and the
+ * block cache that a group of stores shares.
  */
 public final class StoreResources implements Resources {
+
+    /** The queue depth at which most disks reach their highest rate. */
+    private static final int READ_THREADS_MAX = 32;
 
     /** The default, shared by all stores without resources of their own. */
     public static final Resources SHARED =
@@ -18,11 +22,13 @@ public final class StoreResources implements Resources {
 
     private final EngineThreads threads;
     private final MemoryAllocator memory;
+    private final ReadResources reads;
     private final long memoryBudget;
 
     private StoreResources(EngineThreads threads, MemoryAllocator memory, long memoryBudget) {
         this.threads = threads;
         this.memory = memory;
+        this.reads = new ReadResources(memoryBudget, READ_THREADS_MAX);
         this.memoryBudget = memoryBudget;
     }
 
@@ -48,6 +54,10 @@ public final class StoreResources implements Resources {
 
     EngineThreads threads() {
         return threads;
+    }
+
+    ReadResources reads() {
+        return reads;
     }
 
     MemoryAllocator memory() {

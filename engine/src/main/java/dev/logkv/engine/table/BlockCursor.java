@@ -63,6 +63,21 @@ final class BlockCursor {
         enter(block, contents.blocks().readForScan(block));
     }
 
+    /** Like {@link #enter(int)}; see {@link Blocks#readForGet}. */
+    void enterForGet(int block) {
+        enter(block, contents.blocks().readForGet(block));
+    }
+
+    /** Like {@link #enterForScan}, through the block cache if it applies to this block. */
+    void enterCached(int block) {
+        if (contents.blocks().isCacheable(block)) {
+            enterForGet(block);
+        } else {
+            contents.loadForScan(block);
+            enterForScan(block);
+        }
+    }
+
     /** Moves to the {@linkplain LargeEntries stub} of a block. */
     void enterStub(int block) {
         bytes = contents.largeEntries().stub(block);

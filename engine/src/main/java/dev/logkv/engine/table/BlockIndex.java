@@ -1,6 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.WarmPages;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.PieceSums;
@@ -29,14 +31,22 @@ final class BlockIndex {
 
     private record Sums(PieceSums pieces, String name) {}
 
+    /** Null if this index is not read from the mapping of an open table. */
+    private final @Nullable WarmPages pages;
+
     /**
-     * @param file the entire file
+     * Reads the index of a file, which the caller has loaded into the page cache.
+     *
      * @throws LogKVException.Corruption if the index is corrupt
      */
-    BlockIndex(MemorySegment file, TableFooter footer, String name) {
-        this(file.asSlice(footer.indexOffset(), footer.indexBytes()), footer);
-        verify(file, footer, name);
-        checkParts(footer, name);
+    BlockIndex(CachedFile file, TableFooter footer) {
+        this(
+                null,
+                new WarmPages(file, footer.indexOffset()),
+                file.mapping().asSlice(footer.indexOffset(), footer.indexBytes()),
+                footer);
+        verify(file.mapping(), footer, file.name());
+        checkParts(footer, file.name());
     }
 
     private void checkParts(TableFooter footer, String name) {
@@ -49,10 +59,15 @@ final class BlockIndex {
     }
 
     private BlockIndex(MemorySegment index, TableFooter footer) {
-        this(null, index, footer);
+        this(null, null, index, footer);
     }
 
-    private BlockIndex(@Nullable Sums sums, MemorySegment index, TableFooter footer) {
+    private BlockIndex(
+            @Nullable Sums sums,
+            @Nullable WarmPages pages,
+            MemorySegment index,
+            TableFooter footer) {
+        this.pages = pages;
         this.sums = sums;
         bytes = index;
         offset = footer.indexOffset();
@@ -111,7 +126,7 @@ final class BlockIndex {
             throw StoredChecksum.mismatch(
                     name, offset, "index", footer.indexChecksum(), pieces.checksum());
         }
-        return new BlockIndex(new Sums(pieces, name), bytes, footer);
+        return new BlockIndex(new Sums(pieces, name), pages, bytes, footer);
     }
 
     boolean isVerifying() {
@@ -126,11 +141,21 @@ final class BlockIndex {
         }
     }
 
-    /** Verifies a block's fence and descriptor, if this index is {@link #verifying}. */
+    /**
+     * Loads a block's descriptor if memory is scarce. Verifies it and the fence if this index is
+     * {@link #verifying}.
+     */
     void verifyEntry(int block) {
-        if (sums != null) {
-            verifyFence(block);
-            verifyBytes(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
+        verifyFence(block);
+        verifyBytes(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
+    }
+
+    /** Prepares a range for access, with the neighbors that its verification would read. */
+    private void load(long at, int count) {
+        if (pages != null) {
+            long from = at & -PieceSums.PIECE_BYTES;
+            pages.require(
+                    offset + from, ((at + count - 1) | (PieceSums.PIECE_BYTES - 1)) + 1 - from);
         }
     }
 
@@ -141,6 +166,7 @@ final class BlockIndex {
     }
 
     private void verifyBytes(long at, int count) {
+        load(at, count);
         if (sums != null && sums.pieces().verify(at, at + count) == PieceSums.CHANGED) {
             throw new LogKVException.Corruption(
                     sums.name(), offset, "checksum mismatch in the index");
@@ -151,9 +177,9 @@ final class BlockIndex {
     private long separatorAt(int block) {
         verifyEntry(block);
         long at = separators + IndexLayout.separator(bytes, descriptor(block));
-        if (sums != null) {
-            verifyBytes(at, IndexLayout.keyBytes(bytes, (long) block * IndexLayout.FENCE_BYTES));
-        }
+        long fence = (long) block * IndexLayout.FENCE_BYTES;
+        load(fence, IndexLayout.FENCE_BYTES);
+        verifyBytes(at, IndexLayout.keyBytes(bytes, fence));
         return at;
     }
 
@@ -222,37 +248,24 @@ final class BlockIndex {
         return low;
     }
 
-    /**
-     * Returns the number of blocks whose separator is before a key, using only the fences (the
-     * bucket and first bytes of each separator). Only the last of these blocks can contain the key.
-     *
-     * @param prefix the key's prefix
-     * @return -1 if the fences are inconclusive, because a separator has the same prefix
-     */
-    int blocksBeforeByFences(int bucket, long prefix) {
-        int low = 0;
-        int high = blocks;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int order = compareFence(middle, bucket, prefix);
-            if (order == 0) {
-                return -1;
-            }
-            if (order < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        verifyFence(low - 1);
-        verifyFence(low);
-        return low;
-    }
-
     private int compareFence(int block, int bucket, long prefix) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
+        load(fence, IndexLayout.FENCE_BYTES);
         int order = Integer.compare(IndexLayout.bucket(bytes, fence), bucket);
         return order != 0 ? order : Long.compareUnsigned(IndexLayout.prefix(bytes, fence), prefix);
+    }
+
+    /**
+     * Returns the only block that can contain a key, or -1 if none or several can. A key that
+     * equals a separator may be on either side of it.
+     */
+    int blockOf(BucketKey place) {
+        int next = blocksBefore(place);
+        boolean mayBeNext =
+                next < blocks
+                        && compareFence(next, place.bucket(), Keys.prefix(place.key())) == 0
+                        && isSeparator(next, place.bucket(), place.key());
+        return mayBeNext ? -1 : next - 1;
     }
 
     /** Returns whether the separator of a block is before a key. */
@@ -320,7 +333,9 @@ final class BlockIndex {
 
     /** Returns the checksum of a page of the locator. */
     int pageChecksum(int page) {
-        return bytes.get(Layouts.U32, pageChecksums + (long) page * Integer.BYTES);
+        long at = pageChecksums + (long) page * Integer.BYTES;
+        load(at, Integer.BYTES);
+        return bytes.get(Layouts.U32, at);
     }
 
     /** Returns the separator of a block. */
@@ -339,21 +354,6 @@ final class BlockIndex {
      */
     BucketKey lastPlace(int block, BucketKey last) {
         return block + 1 < blocks ? separator(block + 1) : last;
-    }
-
-    /** Returns the file offset of the fences, which are most of what a search for a block reads. */
-    long fencesOffset() {
-        return offset;
-    }
-
-    /** Returns the length of all fences. */
-    long fencesBytes() {
-        return descriptors;
-    }
-
-    /** Returns the file offset of a block's descriptor. */
-    long descriptorOffset(int block) {
-        return offset + descriptor(block);
     }
 
     private long descriptor(int block) {

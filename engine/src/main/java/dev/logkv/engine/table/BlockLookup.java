@@ -105,15 +105,12 @@ final class BlockLookup {
     }
 
     private long searchStored(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
-        if (contents.isMemoryScarce()) {
-            contents.loadBlock(block);
-        }
         if (contents.blocks().isPacked(block)) {
             return contents.blocks().search(block, bucket, key, sequenceMax, view);
         }
         BucketKey wanted = new BucketKey(bucket, key);
         BlockCursor entries = new BlockCursor(contents);
-        entries.enter(block);
+        entries.enterForGet(block);
         entries.startAt(wanted);
         long result = OTHER_KEY;
         while (entries.next() && wanted.compareTo(entries.operation()) == 0) {

@@ -2,11 +2,12 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.fs.ColdPages;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  * verified block matches its checksum and is exactly filled by complete entries. A reader therefore
  * never reads outside the block, even in a maliciously crafted file.
  *
- * <p>A compressed block is copied, checksummed and decompressed for each read. The result is on the
- * heap, so it stays readable as long as a reader refers to it.
+ * <p>A compressed block is copied, checksummed and decompressed. The result is on the heap, so it
+ * stays readable as long as a reader refers to it.
+ *
+ * <p>Only {@link #search} and {@link #readForGet} use the block cache. All other methods read the
+ * file, as verification and compaction must.
  *
  * <p>The blocks of {@linkplain TableContents#verifying verifying contents} are checksummed for each
  * read, whether compressed or not. The caller verifies a block's {@linkplain BlockIndex#verifyEntry
@@ -33,6 +37,7 @@ final class Blocks {
     /** A larger block has a single entry, and is verified in place. */
     private static final int COPIED_BYTES_MAX = 64 << 10;
 
+    private final CachedFile cache;
     private final MemorySegment file;
     private final BlockIndex index;
     private final String name;
@@ -51,17 +56,17 @@ final class Blocks {
      * @param cold loads a block into the page cache before it is verified
      */
     Blocks(
-            MemorySegment file,
+            CachedFile cache,
             BlockIndex index,
-            String name,
             @Nullable BlockCompressor compressor,
             boolean arePacked,
             boolean verifiesAlways,
             BooleanSupplier trusted,
             ColdPages cold) {
-        this.file = file;
+        this.cache = cache;
+        this.file = cache.mapping();
         this.index = index;
-        this.name = name;
+        this.name = cache.name();
         this.compressor = compressor;
         this.arePacked = arePacked;
         this.verifiesAlways = verifiesAlways;
@@ -82,7 +87,7 @@ final class Blocks {
         } else {
             touch(block);
         }
-        return isCompressed(block) ? decompressed(block) : file;
+        return isCompressed(block) ? decompressed(block, false) : file;
     }
 
     /**
@@ -95,6 +100,54 @@ final class Blocks {
         }
         touch(block);
         return MemorySegment.ofArray(stored(block)).asReadOnly();
+    }
+
+    /** Like {@link #read}, through the block cache. Reads nothing else of the file. */
+    MemorySegment readForGet(int block) {
+        if (!isCacheable(block)) {
+            if (cache.isScarce()) {
+                load(block);
+            }
+            return read(block);
+        }
+        if (isCompressed(block)) {
+            return decompressed(block, true);
+        }
+        MemorySegment bytes = MemorySegment.ofArray(fetch(block)).asReadOnly();
+        if (states[block] != VERIFIED) {
+            checkEntries(block, bytes);
+        }
+        return bytes;
+    }
+
+    /** Loads just one block into the page cache, and verifies it even if it was trusted so far. */
+    void load(int block) {
+        index.verifyEntry(block);
+        cache.load(index.offset(block), index.storedBytes(block));
+        verifyTrusted(block);
+    }
+
+    /** Returns whether {@link #readForGet} gains by the cache, and returns a copy. */
+    boolean isCacheable(int block) {
+        return (cache.isScarce() || isPacked(block))
+                && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX;
+    }
+
+    /** Like {@link #stored}; avoids the mapping if memory is scarce. */
+    private byte[] fetch(int block) {
+        if (!cache.isScarce()) {
+            touch(block);
+            return stored(block);
+        }
+        long offset = index.offset(block);
+        int length = index.storedBytes(block);
+        int checksum = index.checksum(block);
+        MappedReads.settle();
+        byte[] stored = cache.read(offset, length, checksum);
+        if (stored == null) {
+            cache.load(offset, length);
+        }
+        return stored != null ? stored : stored(block);
     }
 
     /** Returns the offset of a block in the result of {@link #read}. */
@@ -181,17 +234,36 @@ final class Blocks {
 
     /** See {@link BlockLookup#search}; for a packed block. */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
-        touch(block);
-        BlockCompressor algorithm = compressorOf(block);
-        byte[] stored = stored(block);
         byte[] scratch = ScratchArrays.take();
         try {
-            return new PackedBlock(stored, algorithm, scratch)
-                    .search(bucket, key, sequenceMax, view);
-        } catch (RuntimeException e) {
-            throw malformed(block, e);
+            PackedBlock packed = packed(block, true, scratch);
+            try {
+                return packed.search(bucket, key, sequenceMax, view);
+            } catch (RuntimeException e) {
+                throw malformed(block, e);
+            }
         } finally {
             ScratchArrays.give(scratch);
+        }
+    }
+
+    private PackedBlock packed(int block, boolean usesCache, byte[] scratch) {
+        long offset = index.offset(block);
+        MappedReads.settle();
+        byte[] cached = usesCache ? cache.decompressed(offset, scratch) : null;
+        if (cached != null) {
+            return new PackedBlock(cached);
+        }
+        BlockCompressor algorithm = compressorOf(block);
+        byte[] stored = usesCache ? fetch(block) : stored(block);
+        try {
+            PackedBlock packed = new PackedBlock(stored, algorithm, scratch);
+            if (usesCache && cache.admits(packed.decompressedBytes())) {
+                cache.keep(offset, packed.decompressed());
+            }
+            return packed;
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
         }
     }
 
@@ -213,29 +285,41 @@ final class Blocks {
         }
     }
 
-    private MemorySegment decompressed(int block) {
-        BlockCompressor algorithm = compressorOf(block);
-        int entries = index.entries(block);
-        int dataBytes = index.dataBytes(block);
-        byte[] stored = stored(block);
-        byte[] plain;
-        try {
-            if (arePacked) {
-                byte[] scratch = ScratchArrays.take();
-                plain = new PackedBlock(stored, algorithm, scratch).unpack(entries, dataBytes);
-                ScratchArrays.give(scratch);
-            } else {
-                plain = new byte[dataBytes];
-                algorithm.decompress(stored, stored.length, plain, dataBytes);
-            }
-        } catch (RuntimeException e) {
-            throw malformed(block, e);
-        }
+    private MemorySegment decompressed(int block, boolean usesCache) {
+        byte[] plain = arePacked ? unpacked(block, usesCache) : decompressedWhole(block, usesCache);
         MemorySegment bytes = MemorySegment.ofArray(plain).asReadOnly();
         if (states[block] != VERIFIED && !trusted.getAsBoolean()) {
             checkEntries(block, bytes);
         }
         return bytes;
+    }
+
+    private byte[] unpacked(int block, boolean usesCache) {
+        int entries = index.entries(block);
+        int dataBytes = index.dataBytes(block);
+        byte[] scratch = ScratchArrays.take();
+        PackedBlock packed = packed(block, usesCache, scratch);
+        try {
+            return packed.unpack(entries, dataBytes);
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
+        } finally {
+            ScratchArrays.give(scratch);
+        }
+    }
+
+    /** Reads a compressed block of format version 1. */
+    private byte[] decompressedWhole(int block, boolean usesCache) {
+        BlockCompressor algorithm = compressorOf(block);
+        int dataBytes = index.dataBytes(block);
+        byte[] stored = usesCache ? fetch(block) : stored(block);
+        byte[] plain = new byte[dataBytes];
+        try {
+            algorithm.decompress(stored, stored.length, plain, dataBytes);
+        } catch (RuntimeException e) {
+            throw malformed(block, e);
+        }
+        return plain;
     }
 
     /** Returns a copy of a block's stored bytes that matches its checksum. */

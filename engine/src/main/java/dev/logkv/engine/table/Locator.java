@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.fs.ColdPages;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;

@@ -5,6 +5,7 @@ import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -30,6 +31,9 @@ final class PackedBlock {
 
     /** The most bytes that precede the compressed ones. */
     static final int HEADER_BYTES_MAX = HEADER_NUMBERS * Varint.BYTES_MAX;
+
+    /** The ends of the three columns precede the packed bytes in the {@link #decompressed} form. */
+    private static final int ENDS_BYTES = 3 * Integer.BYTES;
 
     /** The stored bytes while the constructor runs, and then the packed ones. */
     private byte[] bytes;
@@ -83,6 +87,35 @@ final class PackedBlock {
         decompression = compressor.decompressOnDemand(stored, compressedBytes, bytes, valuesEnd);
         suffixEnd = headsEnd;
         valueEnd = keysEnd;
+    }
+
+    /** Reads the {@link #decompressed} form of a block, which other bytes may follow. */
+    PackedBlock(byte[] decompressed) {
+        ByteBuffer ends = ByteBuffer.wrap(decompressed);
+        bytes = decompressed;
+        headsEnd = ENDS_BYTES + ends.getInt();
+        keysEnd = ENDS_BYTES + ends.getInt();
+        valuesEnd = ENDS_BYTES + ends.getInt();
+        decompression = IntUnaryOperator.identity();
+        available = valuesEnd;
+        headerEnd = ENDS_BYTES;
+        suffixEnd = headsEnd;
+        valueEnd = keysEnd;
+    }
+
+    int decompressedBytes() {
+        return ENDS_BYTES + valuesEnd;
+    }
+
+    /** Decompresses all of a stored block, and returns it in the form for the block cache. */
+    byte[] decompressed() {
+        need(valuesEnd);
+        return ByteBuffer.allocate(decompressedBytes())
+                .putInt(headsEnd)
+                .putInt(keysEnd)
+                .putInt(valuesEnd)
+                .put(bytes, 0, valuesEnd)
+                .array();
     }
 
     /** Returns the length of the block that starts with some bytes, or -1 if none does. */

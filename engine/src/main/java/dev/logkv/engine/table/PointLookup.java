@@ -5,6 +5,7 @@ import static dev.logkv.engine.table.LocatorLayout.WIDE;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,8 @@ final class PointLookup {
         if (!contents.isMemoryScarce()) {
             return find(hash, bucket, key, sequenceMax, view);
         }
-        int block = absences > 0 ? -1 : contents.blockByFences(bucket, key);
+        contents.verifyIndex();
+        int block = absences > 0 ? -1 : contents.index().blockOf(new BucketKey(bucket, key));
         long found =
                 block < 0
                         ? find(hash, bucket, key, sequenceMax, view)

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.codec.FlippedBit;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.Loss;
@@ -57,7 +58,8 @@ record SalvagedIndex(
     static SalvagedIndex of(
             MemorySegment file, String name, TableFooter footer, Consumer<Loss> losses) {
         try {
-            return new SalvagedIndex(footer, new BlockIndex(file, footer, name), true, true);
+            return new SalvagedIndex(
+                    footer, new BlockIndex(new CachedFile(null, name, file), footer), true, true);
         } catch (LogKVException.Corruption problem) {
             losses.accept(Loss.anywhere(name, problem.offset(), problem.problem(), 0));
         }

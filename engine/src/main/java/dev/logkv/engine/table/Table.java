@@ -2,6 +2,8 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeySpan;
@@ -10,7 +12,6 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSweep;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -55,7 +56,7 @@ public final class Table {
     private final TableFooter footer;
     private final boolean hasRangeDeletions;
     private final @Nullable BlockCompressor compressor;
-    private final @Nullable Residency residency;
+    private final CachedFile file;
     private volatile boolean fresh;
 
     // Created on first use. The race is benign: two threads may each create an instance.
@@ -70,7 +71,7 @@ public final class Table {
             @Nullable Residency residency,
             boolean fresh) {
         this.bytes = bytes;
-        this.residency = residency;
+        this.file = new CachedFile(residency, name, bytes);
         this.fresh = fresh;
         this.number = number;
         this.name = name;
@@ -87,7 +88,7 @@ public final class Table {
 
     private Table(Table other) {
         this.bytes = other.bytes;
-        this.residency = other.residency;
+        this.file = other.file;
         this.number = other.number;
         this.name = other.name;
         this.footer = other.footer;
@@ -246,9 +247,9 @@ public final class Table {
      *
      * <p>If a key is absent, the locator saves a block read. If the key is present and memory is
      * scarce, the locator costs an extra disk read: the oldest tables have the largest locators,
-     * whose pages are evicted before they are needed again. The index's fences are much smaller and
-     * stay in memory. So while most recent lookups have found their key, and the fences identify
-     * the key's block, this method bypasses the locator and reads only that block.
+     * whose pages are evicted before they are needed again. The index is smaller and stays in
+     * memory. So while most recent lookups have found their key, and the index identifies the key's
+     * block, this method bypasses the locator and reads only that block.
      */
     public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
         return lookup().findLast(hash, bucket, key, sequenceMax, view);
@@ -306,7 +307,7 @@ public final class Table {
     public RangeDeletions rangeDeletions() {
         RangeDeletions known = deletions;
         if (known == null) {
-            load(footer.deletionsOffset(), footer.deletionsBytes());
+            file.load(footer.deletionsOffset(), footer.deletionsBytes());
             known = MappedReads.settled(this::readDeletions);
             deletions = known;
         }
@@ -474,7 +475,7 @@ public final class Table {
 
     /** Returns unverified contents that use the given index instead of the stored one. */
     TableContents contentsWith(BlockIndex index) {
-        return new TableContents(bytes, footer, index, name, compressor, residency, false);
+        return new TableContents(file, footer, index, compressor, false);
     }
 
     /** Returns the mapping of the entire file. */
@@ -482,11 +483,9 @@ public final class Table {
         return bytes;
     }
 
-    /** Loads a section into the page cache before its first use. */
-    private void load(long offset, long count) {
-        if (residency != null && count > 0) {
-            residency.load(name, bytes, offset, count);
-        }
+    /** Releases the descriptor of positional reads. The owner of the arena calls this. */
+    public void close() {
+        file.close();
     }
 
     TableFooter footer() {
@@ -503,10 +502,9 @@ public final class Table {
     }
 
     private PointLookup firstLookup() {
-        load(footer.indexOffset(), footer.indexBytes());
+        file.load(footer.indexOffset(), footer.indexBytes());
         TableContents contents =
-                MappedReads.settled(
-                        () -> new TableContents(bytes, footer, name, compressor, residency, fresh));
+                MappedReads.settled(() -> new TableContents(file, footer, compressor, fresh));
         PointLookup first = new PointLookup(contents, footer, false);
         lookup = first;
         return first;

@@ -2,10 +2,9 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.fs.ColdPages;
-import dev.logkv.engine.fs.Residency;
-import java.lang.foreign.MemorySegment;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.ColdPages;
+import dev.logkv.engine.cache.WarmPages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableContents {
 
-    /** The index is loaded in chunks of this size; chunks already in the page cache are skipped. */
-    private static final long PIECE_BYTES = 32 << 10;
-
-    /**
-     * The fences are checked for page cache residency once per this many searches. The check is a
-     * large part of the cost of a get, and every get uses the fences, so they are rarely evicted.
-     */
-    private static final int FENCE_SEARCHES = 64;
-
-    private final MemorySegment file;
+    private final CachedFile file;
     private final TableFooter footer;
     private final String name;
-    private final @Nullable Residency residency;
     private final @Nullable BlockCompressor compressor;
     private final boolean fresh;
     private final BlockIndex index;
@@ -34,9 +23,7 @@ final class TableContents {
     private final Blocks blocks;
     private final LargeEntries largeEntries;
     private final ColdPages coldBlocks;
-
-    /** The number of searches in the fences. Races may lose updates. */
-    private int fenceSearches;
+    private final WarmPages warm;
 
     /** Whether the index is verified. Racing threads may each verify it. */
     private boolean indexVerified;
@@ -45,13 +32,11 @@ final class TableContents {
     private volatile @Nullable TableContents verifying;
 
     TableContents(
-            MemorySegment file,
+            CachedFile file,
             TableFooter footer,
-            String name,
             @Nullable BlockCompressor compressor,
-            @Nullable Residency residency,
             boolean fresh) {
-        this(file, footer, new BlockIndex(file, footer, name), name, compressor, residency, fresh);
+        this(file, footer, new BlockIndex(file, footer), compressor, fresh);
     }
 
     /**
@@ -60,38 +45,35 @@ final class TableContents {
      * @param fresh whether this process has just written the table
      */
     TableContents(
-            MemorySegment file,
+            CachedFile file,
             TableFooter footer,
             BlockIndex index,
-            String name,
             @Nullable BlockCompressor compressor,
-            @Nullable Residency residency,
             boolean fresh) {
         this.file = file;
         this.compressor = compressor;
         this.verifying = index.isVerifying() ? this : null;
         this.footer = footer;
-        this.name = name;
-        this.residency = residency;
+        this.name = file.name();
         this.fresh = fresh;
         this.indexVerified = !fresh || isMemoryScarce();
 
         this.index = index;
-        this.coldBlocks = new ColdPages(residency, name, file);
+        this.coldBlocks = new ColdPages(file);
+        this.warm = new WarmPages(file, footer.locatorOffset());
         this.locator =
                 new Locator(
-                        file,
+                        file.mapping(),
                         footer,
                         index,
                         name,
                         index.isVerifying(),
                         this::isTrusted,
-                        new ColdPages(residency, name, file));
+                        new ColdPages(file));
         this.blocks =
                 new Blocks(
                         file,
                         index,
-                        name,
                         compressor,
                         footer.isPacked(),
                         index.isVerifying(),
@@ -116,9 +98,9 @@ final class TableContents {
     TableContents verifying() {
         TableContents known = verifying;
         if (known == null) {
-            loadPieces(footer.indexOffset(), footer.indexBytes());
+            file.load(footer.indexOffset(), footer.indexBytes());
             BlockIndex checked = index.verifying(footer, name);
-            known = new TableContents(file, footer, checked, name, compressor, residency, fresh);
+            known = new TableContents(file, footer, checked, compressor, fresh);
             verifying = known;
         }
         return known;
@@ -140,17 +122,8 @@ final class TableContents {
         return largeEntries;
     }
 
-    /** Returns the only block that can contain a key, or -1 if the fences are inconclusive. */
-    int blockByFences(int bucket, byte[] key) {
-        verifyIndex();
-        if (fenceSearches++ % FENCE_SEARCHES == 0) {
-            loadPieces(index.fencesOffset(), index.fencesBytes());
-        }
-        return Math.max(0, index.blocksBeforeByFences(bucket, Keys.prefix(key))) - 1;
-    }
-
     boolean isMemoryScarce() {
-        return residency != null && residency.isScarce();
+        return file.isScarce();
     }
 
     /** Loads a block for a scan, with read-ahead, if memory is scarce. */
@@ -168,10 +141,10 @@ final class TableContents {
      * @throws LogKVException.Corruption if the index is corrupt
      */
     ColdPages beginMerge() {
-        load(footer.indexOffset(), footer.indexBytes());
+        file.load(footer.indexOffset(), footer.indexBytes());
         index.verifyAll(footer, name);
         indexVerified = true;
-        return new ColdPages(residency, name, file);
+        return new ColdPages(file);
     }
 
     /**
@@ -186,42 +159,24 @@ final class TableContents {
         blocks.checkAgain(block);
     }
 
-    /** Loads and verifies a block, even if it was trusted while memory was not scarce. */
-    void loadBlock(int block) {
-        load(index.descriptorOffset(block), IndexLayout.DESCRIPTOR_BYTES);
-        load(index.offset(block), index.storedBytes(block));
-        blocks.verifyTrusted(block);
-    }
-
-    /** Like {@link #loadBlock}, for a line of the locator. */
+    /** Loads and verifies a line of the locator, even if it was trusted so far. */
     void loadLine(long line) {
         verifyIndex();
-        load(locator.pageOffset(line), locator.pageBytes(line));
+        warm.require(locator.pageOffset(line), locator.pageBytes(line));
         locator.verifyTrusted(line);
     }
 
     /**
      * Verifies the index of a table that this process has just written, once memory is scarce. Must
      * be called before the index is used, because a corrupt fence would make a key appear absent.
-     * It loads the index in chunks, for scans too, because a page fault would read ahead megabytes.
      *
      * @throws LogKVException.Corruption if the index is corrupt
      */
     void verifyIndex() {
         if (!indexVerified && isMemoryScarce()) {
-            loadPieces(footer.indexOffset(), footer.indexBytes());
-            BlockIndex.verify(file, footer, name);
+            file.load(footer.indexOffset(), footer.indexBytes());
+            BlockIndex.verify(file.mapping(), footer, name);
             indexVerified = true;
         }
-    }
-
-    private void loadPieces(long offset, long bytes) {
-        for (long done = 0; done < bytes; done += PIECE_BYTES) {
-            load(offset + done, Math.min(PIECE_BYTES, bytes - done));
-        }
-    }
-
-    private boolean load(long offset, long bytes) {
-        return residency != null && bytes > 0 && residency.load(name, file, offset, bytes);
     }
 }

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.fs.ColdPages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * that the cursor reaches, so a short scan does not pay for a second search.
  */
 public final class TableCursor implements EntryCursor {
+
+    /**
+     * A scan reads this many blocks after a seek like a get does. It then counts as long: it reads
+     * ahead, and does not displace the block cache.
+     */
+    private static final int CACHED_BLOCKS = 3;
 
     private final TableContents contents;
     private final BlockIndex index;
@@ -39,6 +45,8 @@ public final class TableCursor implements EntryCursor {
      * reversed.
      */
     private boolean entered;
+
+    private int blocksSinceSeek;
 
     /**
      * @param defersValues whether to return {@link DeferredValue}s
@@ -133,6 +141,9 @@ public final class TableCursor implements EntryCursor {
                 contents.loadForScan(block);
             }
             entries.enterStub(block);
+        } else if (defersValues && blocksSinceSeek < CACHED_BLOCKS) {
+            blocksSinceSeek++;
+            entries.enterCached(block);
         } else {
             contents.loadForScan(block);
             entries.enterForScan(block);
@@ -169,6 +180,7 @@ public final class TableCursor implements EntryCursor {
             firstBlock = index.blocksBefore(place, firstBlock + 2) - 1;
             from = place;
             entered = false;
+            blocksSinceSeek = 0;
         } else if (entered) {
             entries.skipTo(place);
         } else if (from == null || from.compareTo(place) < 0) {
@@ -181,6 +193,7 @@ public final class TableCursor implements EntryCursor {
             lastBlock = index.blocksBefore(place) - 1;
             to = place;
             entered = false;
+            blocksSinceSeek = 0;
         } else if (entered) {
             entries.skipBackTo(place);
         } else if (to == null || to.compareTo(place) > 0) {

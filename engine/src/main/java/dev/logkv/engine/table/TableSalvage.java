@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Loss;
@@ -84,7 +85,9 @@ public final class TableSalvage implements EntryCursor {
                         .max()
                         .orElse(0);
         BlockCompressor compressor = Compressors.forReading(footer.compression(), name);
-        this.contents = new TableContents(bytes, footer, index, name, compressor, null, false);
+        this.contents =
+                new TableContents(
+                        new CachedFile(null, name, bytes), footer, index, compressor, false);
         this.entries = new BlockCursor(contents);
         this.deletions = wholeDeletions();
         for (int i = 0; i < index.blocks(); i++) {

@@ -94,7 +94,7 @@ public final class TableSampler {
     }
 
     private void load(int block) {
-        contents.loadBlock(block);
+        contents.blocks().load(block);
         blocksRead++;
     }
 

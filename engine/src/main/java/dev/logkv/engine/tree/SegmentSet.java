@@ -1,10 +1,10 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;

@@ -1,13 +1,13 @@
 package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.compaction.OpenFiles;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;
@@ -199,6 +199,10 @@ public final class TableSet implements OpenFiles {
                         + version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum());
     }
 
+    public Residency residency() {
+        return residency;
+    }
+
     /** Returns whether the last {@link #updateResidency} found that they do not fit. */
     boolean isMemoryScarce() {
         return residency.isScarce();
@@ -281,6 +285,7 @@ public final class TableSet implements OpenFiles {
         try {
             for (TableMeta table : outcome.tables()) {
                 keep(OpenTable.openFresh(directory, table.number(), manifest.storeId(), residency));
+                residency.written(table.properties().fileBytes());
             }
             for (VersionChange.AddSegment segment : addedSegments(outcome)) {
                 segments.add(segment, state.view());
@@ -479,6 +484,7 @@ public final class TableSet implements OpenFiles {
         }
         cleanup.run(segments::close);
         cleanup.run(manifest::close);
+        cleanup.run(residency::close);
         cleanup.finish();
         open.clear();
     }

@@ -1,7 +1,7 @@
 package dev.logkv.engine.write;
 
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.table.Table;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -48,6 +48,7 @@ public record OpenTable(Table table, Arena arena) {
     }
 
     public void close() {
+        table.close();
         if (arena.scope().isAlive()) {
             arena.close();
         }

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileStamp;
 import dev.logkv.engine.fs.NamedLock;
+import dev.logkv.engine.fs.PositionalReader;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
 import java.io.IOException;
@@ -195,6 +196,32 @@ final class SimulatedDirectory implements Directory {
         mapping.asSlice(offset, bytes).get(ValueLayout.JAVA_BYTE, 0);
         fs.loaded();
         return false;
+    }
+
+    @Override
+    public boolean isResident(String name, MemorySegment mapping, long offset, long bytes) {
+        return true;
+    }
+
+    @Override
+    public PositionalReader openReader(String name) throws IOException {
+        Inode inode;
+        synchronized (fs) {
+            inode = existing(name);
+        }
+        return new PositionalReader() {
+            @Override
+            public boolean read(long offset, byte[] target) throws IOException {
+                synchronized (fs) {
+                    fs.loaded();
+                    return inode.isMapped()
+                            && inode.read(offset, MemorySegment.ofArray(target)) == target.length;
+                }
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

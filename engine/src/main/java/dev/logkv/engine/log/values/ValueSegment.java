@@ -1,15 +1,16 @@
 package dev.logkv.engine.log.values;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.ColdPages;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.entry.ValuePointer;
-import dev.logkv.engine.fs.ColdPages;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSweep;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentFiles;
@@ -41,7 +42,7 @@ public final class ValueSegment {
     private final String name;
     private final MemorySegment bytes;
     private final Arena arena;
-    private final @Nullable Residency residency;
+    private final CachedFile file;
     private final ColdPages cold;
     private volatile boolean fresh;
 
@@ -58,8 +59,8 @@ public final class ValueSegment {
         this.name = SegmentFiles.name(id);
         this.bytes = bytes;
         this.arena = arena;
-        this.residency = residency;
-        this.cold = new ColdPages(residency, name, bytes);
+        this.file = new CachedFile(residency, name, bytes);
+        this.cold = new ColdPages(file);
         this.fresh = fresh;
         this.verified =
                 new long[Math.ceilDiv((int) (bytes.byteSize() / GRANULE_BYTES) + 1, Long.SIZE)];
@@ -234,9 +235,26 @@ public final class ValueSegment {
         ALWAYS_AFTER_LOAD
     }
 
-    private long offsetOf(Operation operation, boolean alone, Check check) {
-        long pointer = operation.valueOffset();
-        long offset = ValuePointer.offset(operation.bytes(), pointer);
+    /**
+     * Returns a verified copy of a value through the block cache, or null if it is to be read in
+     * the mapping.
+     */
+    byte @Nullable [] cachedCopy(Operation operation) {
+        if (!file.isScarce() || operation.valueBytes() > CachedFile.READ_BYTES_MAX) {
+            return null;
+        }
+        long offset = offsetWithinFile(operation);
+        int checksum = ValuePointer.checksum(operation.bytes(), operation.valueOffset());
+        MappedReads.settle();
+        byte[] value = file.read(offset, operation.valueBytes(), checksum);
+        if (value == null) {
+            offsetOf(operation, true, Check.ALWAYS); // throws unless only the read call has failed
+        }
+        return value;
+    }
+
+    private long offsetWithinFile(Operation operation) {
+        long offset = ValuePointer.offset(operation.bytes(), operation.valueOffset());
         int length = operation.valueBytes();
         if (offset < SegmentHeader.BYTES || length > bytes.byteSize() - offset) {
             throw new LogKVException.Corruption(
@@ -248,15 +266,21 @@ public final class ValueSegment {
                             length,
                             bytes.byteSize()));
         }
-        Residency known = residency;
-        boolean scarce = known != null && known.isScarce();
+        return offset;
+    }
+
+    private long offsetOf(Operation operation, boolean alone, Check check) {
+        long pointer = operation.valueOffset();
+        long offset = offsetWithinFile(operation);
+        int length = operation.valueBytes();
+        boolean scarce = file.isScarce();
         int granule = (int) (offset / GRANULE_BYTES);
         long bit = 1L << granule;
         boolean unverified =
                 check == Check.ALWAYS_AFTER_LOAD
                         || ((!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0);
-        if (known != null && scarce && alone) {
-            known.load(name, bytes, offset, length);
+        if (scarce && alone) {
+            file.load(offset, length);
         } else if (scarce || unverified) {
             cold.load(offset, length);
         }
@@ -278,6 +302,7 @@ public final class ValueSegment {
 
     /** Closes the mapping. Idempotent. */
     public void close() {
+        file.close();
         if (arena.scope().isAlive()) {
             arena.close();
         }

@@ -134,8 +134,9 @@ public final class ValueSegments {
     }
 
     /**
-     * Returns an operation's value, inline or separated, as a slice of the mapping. All of its
-     * pages are touched first, because the recipient cannot handle a fault on an unreadable page.
+     * Returns an operation's value, inline or separated, as a slice of the mapping or of a copy.
+     * All of its pages are touched first, because the recipient cannot handle a fault on an
+     * unreadable page.
      *
      * @param alone true if neighboring values will not be read soon, so readahead is useless
      */
@@ -143,6 +144,10 @@ public final class ValueSegments {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
             try {
+                byte[] cached = alone ? segment.cachedCopy(operation) : null;
+                if (cached != null) {
+                    return MemorySegment.ofArray(cached).asReadOnly();
+                }
                 return MappedReads.touched(
                         segment.bytes(),
                         offsetIn(segment, operation, alone),
@@ -160,6 +165,10 @@ public final class ValueSegments {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
             try {
+                byte[] cached = alone ? segment.cachedCopy(operation) : null;
+                if (cached != null) {
+                    return cached;
+                }
                 return Bytes.copy(
                         segment.bytes(),
                         offsetIn(segment, operation, alone),

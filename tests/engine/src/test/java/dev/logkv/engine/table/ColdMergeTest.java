@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
+import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.testkit.WatchedLoads;
 import java.io.IOException;
@@ -108,6 +109,9 @@ class ColdMergeTest {
                 SmallTable.NUMBER,
                 TableFixture.STORE_ID,
                 tables.arena,
-                new Residency(WatchedLoads.in(tables.directory, this::load), 0));
+                Residency.open(
+                        WatchedLoads.in(tables.directory, this::load),
+                        new ReadResources(Long.MAX_VALUE, 0),
+                        0));
     }
 }

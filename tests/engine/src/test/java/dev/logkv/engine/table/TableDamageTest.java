@@ -8,11 +8,12 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.logkv.LogKVException;
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.build.Effort;
+import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -185,7 +186,8 @@ class TableDamageTest {
             long end = footer.indexOffset() + footer.indexBytes();
             for (long at = TableHeader.BYTES; at < end; at += 7) {
                 tables.fs.memory(Long.MAX_VALUE);
-                Residency residency = new Residency(tables.directory, 0);
+                Residency residency =
+                        Residency.open(tables.directory, new ReadResources(Long.MAX_VALUE, 0), 0);
                 residency.update(1);
                 Table found = trusted(residency);
                 Table foundLast = trusted(residency);

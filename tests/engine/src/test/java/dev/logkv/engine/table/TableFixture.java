@@ -1,13 +1,14 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.Residency;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class TableFixture implements AutoCloseable {
     /** Returns a {@link Residency} that reports that nothing fits into memory. */
     Residency scarce() {
         fs.memory(0);
-        Residency residency = new Residency(directory, 0);
+        Residency residency = Residency.open(directory, new ReadResources(Long.MAX_VALUE, 0), 0);
         residency.update(1);
         return residency;
     }

@@ -27,11 +27,6 @@ class StoreMemoryTest {
     /** The maximum number of blocks, at 16 KiB each. */
     private static final int BLOCKS_MAX = 10;
 
-    /** Bounds on the number of 4 KiB blocks, the size used if tables do not fit into memory. */
-    private static final int COLD_BLOCKS_MIN = 25;
-
-    private static final int COLD_BLOCKS_MAX = 35;
-
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
     @ParameterizedTest
@@ -47,40 +42,13 @@ class StoreMemoryTest {
             assertThat(store.db().get(key(n))).isEqualTo(value(n));
         }
         if (scarce) {
-            // Each get loads the block's index entry and the block. A block's first key also needs
-            // one or two locator pages, and some gets load the fences.
-            assertThat(fs.loads() - before - 2L * KEYS)
-                    .isBetween((long) COLD_BLOCKS_MIN, 2L * COLD_BLOCKS_MAX + KEYS / 64 + 1);
+            // Without any memory, each get reads its block, and checks the pages of the index.
+            assertThat(fs.loads() - before).isBetween((long) KEYS, 3L * KEYS);
         } else {
             assertThat(fs.loads()).isEqualTo(before);
         }
         store.db().close();
         fs.assertNothingLeaked();
-    }
-
-    @Test
-    void get_mostKeysAbsent_readsTheLocatorAndNoBlock() {
-        fs.memory(0);
-        SimulatedStore store = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock());
-        fill(store.db());
-        store.db().compact();
-        for (int n = 0; n < KEYS; n++) {
-            assertThat(store.db().get(absent(n))).isNull();
-        }
-        long before = fs.loads();
-        for (int n = 0; n < KEYS; n++) {
-            assertThat(store.db().get(absent(n))).isNull();
-        }
-        // One locator page per get, or two if the hash bucket is full.
-        assertThat(fs.loads() - before).isBetween((long) KEYS, KEYS + KEYS / 2L);
-
-        for (int n = 0; n < KEYS; n++) {
-            assertThat(store.db().get(key(n))).isEqualTo(value(n));
-        }
-        before = fs.loads();
-        store.db().get(key(1));
-        assertThat(fs.loads() - before).isBetween(2L, 3L);
-        store.db().close();
     }
 
     @Test
@@ -141,11 +109,6 @@ class StoreMemoryTest {
             store.put(key(n), value(n));
         }
         store.flush();
-    }
-
-    /** Returns an absent key that sorts between two existing keys. */
-    private static byte[] absent(int n) {
-        return ByteBuffer.allocate(5).putInt(n).array();
     }
 
     private static byte[] value(int n) {

@@ -1,0 +1,212 @@
+package dev.logkv.engine.cache;
+
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
+import dev.logkv.engine.codec.StoredChecksum;
+import java.io.Serial;
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way from an immutable, mapped file into memory: into the block cache, or into the page cache
+ * for use through the mapping. Thread-safe. Methods that would wait for the disk throw {@link
+ * CacheMiss} inside {@link CacheOnly}.
+ */
+public final class CachedFile {
+
+    /** The longest range for {@link #read}. */
+    public static final int READ_BYTES_MAX = BlockCache.ENTRY_BYTES_MAX;
+
+    /**
+     * A full cache admits one decompressed block in this many. Hot blocks soon get in, and uniform
+     * reads of a larger store hardly pay for it.
+     */
+    private static final int ADMITTED_PART = 16;
+
+    private static final int PIECE_BYTES = 64 << 10;
+    private static final byte[] NO_SCRATCH = new byte[0];
+    private static final AtomicLong IDS = new AtomicLong();
+
+    /** Never reused, so the entries of a closed file need no invalidation. */
+    private final long id = IDS.incrementAndGet();
+
+    private final @Nullable Residency residency;
+    private final String name;
+    private final MemorySegment mapping;
+    private final Descriptor descriptor = new Descriptor();
+
+    /**
+     * @param residency the file's store, or null to cache nothing and rely on page faults
+     * @param mapping the mapping of the whole file
+     */
+    public CachedFile(@Nullable Residency residency, String name, MemorySegment mapping) {
+        this.residency = residency;
+        this.name = name;
+        this.mapping = mapping;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public MemorySegment mapping() {
+        return mapping;
+    }
+
+    public boolean isScarce() {
+        return residency != null && residency.isScarce();
+    }
+
+    /**
+     * Returns a copy of a range that has a checksum, without touching the mapping.
+     *
+     * @return null if it is too long, cannot be read or does not match; use the mapping then
+     */
+    public byte @Nullable [] read(long offset, int length, int checksum) {
+        Residency store = residency;
+        if (store == null || length > READ_BYTES_MAX) {
+            return null;
+        }
+        byte[] cached = store.shared().blocks().get(id, offset, NO_SCRATCH);
+        if (cached != null && cached.length == length) {
+            return cached;
+        }
+        store.shared().countMiss();
+        boolean mayWait = !CacheOnly.isActive();
+        if (!mayWait && !isResident(offset, length)) {
+            throw new Miss(() -> cache(store, offset, length, checksum, Purpose.PREFETCH));
+        }
+        return cache(store, offset, length, checksum, mayWait ? Purpose.READ : Purpose.COPY);
+    }
+
+    private enum Purpose {
+        READ,
+        /** The read is known to be served by the page cache. */
+        COPY,
+        PREFETCH
+    }
+
+    private byte @Nullable [] cache(
+            Residency store, long offset, int length, int checksum, Purpose purpose) {
+        byte[] bytes = new byte[length];
+        boolean isRead =
+                purpose == Purpose.COPY
+                        ? descriptor.read(store.directory(), name, offset, bytes)
+                        : readFromDisk(store, offset, bytes);
+        if (!isRead || StoredChecksum.of(bytes) != checksum) {
+            return null;
+        }
+        store.shared().blocks().put(id, offset, bytes, purpose == Purpose.PREFETCH);
+        return bytes;
+    }
+
+    private boolean readFromDisk(Residency store, long offset, byte[] bytes) {
+        long startNanos = store.shared().beginRead();
+        try {
+            return descriptor.read(store.directory(), name, offset, bytes);
+        } finally {
+            store.shared().endRead(startNanos, bytes.length + WarmPages.PAGE_BYTES);
+        }
+    }
+
+    /**
+     * Returns a copy of the decompressed form of the block at an offset, or null.
+     *
+     * @param scratch becomes the result if that fits into it
+     */
+    public byte @Nullable [] decompressed(long offset, byte[] scratch) {
+        Residency store = residency;
+        if (store == null) {
+            return null;
+        }
+        byte[] cached = store.shared().blocks().get(id, ~offset, scratch);
+        if (cached == null && !store.isScarce()) { // otherwise the read that follows counts
+            store.shared().countMiss();
+        }
+        return cached;
+    }
+
+    /** Returns whether a block is worth decompressing completely, for {@link #keep}. */
+    public boolean admits(int bytes) {
+        if (residency == null || bytes > BlockCache.ENTRY_BYTES_MAX) {
+            return false;
+        }
+        BlockCache cache = residency.shared().blocks();
+        return !cache.isFull()
+                || (cache.capacityBytes() > 0
+                        && ThreadLocalRandom.current().nextInt(ADMITTED_PART) == 0);
+    }
+
+    /** Caches the {@link #decompressed} form of the block at an offset. */
+    public void keep(long offset, byte[] decompressed) {
+        if (residency != null) {
+            residency.shared().blocks().put(id, ~offset, decompressed, false);
+        }
+    }
+
+    /**
+     * Loads a range into the page cache, unless it is resident.
+     *
+     * @throws IllegalStateException if the mapping was closed
+     */
+    public void load(long offset, long bytes) {
+        Residency store = residency;
+        if (store == null || bytes == 0) {
+            return;
+        }
+        if (!CacheOnly.isActive()) {
+            if (store.directory().load(name, mapping, offset, bytes)) {
+                store.shared().displaced(bytes);
+            }
+        } else if (!isResident(offset, bytes)) {
+            throw missOf(offset, bytes);
+        }
+    }
+
+    boolean isResident(long offset, long bytes) {
+        return residency == null || residency.directory().isResident(name, mapping, offset, bytes);
+    }
+
+    /** Returns a miss that loads a range into the page cache. */
+    CacheMiss missOf(long offset, long bytes) {
+        return new Miss(() -> readAndDiscard(offset, bytes));
+    }
+
+    private void readAndDiscard(long offset, long bytes) {
+        byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
+        for (long done = 0; done < bytes; done += piece.length) {
+            long from = offset + Math.min(done, bytes - piece.length);
+            if (residency == null || !readFromDisk(residency, from, piece)) {
+                return;
+            }
+        }
+    }
+
+    /** See {@link ReadResources#epoch}. */
+    int epoch() {
+        return residency == null ? 0 : residency.shared().epoch();
+    }
+
+    /** Releases the file's descriptor. Call it when the mapping is closed. Idempotent. */
+    public void close() {
+        descriptor.close();
+    }
+
+    /** Its load must not use the mapping, which may be closed at any time. */
+    private static final class Miss extends CacheMiss {
+        @Serial private static final long serialVersionUID = 1;
+
+        private final transient Runnable load;
+
+        Miss(Runnable load) {
+            this.load = load;
+        }
+
+        @Override
+        public void load() {
+            load.run();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.logkv.engine.cache;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.PositionalReader;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The descriptor for the positional reads of one file. It is opened by the first read and kept,
+ * unless the JVM already keeps its share of the process's limit; each read then opens its own.
+ * Thread-safe.
+ */
+final class Descriptor {
+    private volatile @Nullable PositionalReader kept;
+
+    /** Guarded by this. */
+    private boolean isClosed;
+
+    /** Fills an array from an offset. Returns false if that has failed, or the file is closed. */
+    boolean read(Directory directory, String name, long offset, byte[] target) {
+        try {
+            PositionalReader reader = kept;
+            if (reader != null) {
+                return reader.read(offset, target);
+            }
+            if (isClosed()) {
+                return false;
+            }
+            reader = directory.openReader(name);
+            boolean isKept = keep(reader);
+            try {
+                return reader.read(offset, target);
+            } finally {
+                if (!isKept) {
+                    reader.close();
+                }
+            }
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    private synchronized boolean keep(PositionalReader reader) {
+        if (isClosed || kept != null || !Share.FREE.tryAcquire()) {
+            return false;
+        }
+        kept = reader;
+        return true;
+    }
+
+    void close() {
+        PositionalReader reader;
+        synchronized (this) {
+            isClosed = true;
+            reader = kept;
+            kept = null;
+        }
+        if (reader != null) {
+            Share.FREE.release();
+            reader.close();
+        }
+    }
+
+    /** A lazy holder: the management beans take milliseconds to load. */
+    private static final class Share {
+        private static final int PART_OF_LIMIT = 8;
+        private static final int DESCRIPTORS_MAX = 8192;
+
+        static final Semaphore FREE = new Semaphore(size());
+
+        private static int size() {
+            return ManagementFactory.getOperatingSystemMXBean()
+                            instanceof UnixOperatingSystemMXBean unix
+                    ? Math.clamp(
+                            unix.getMaxFileDescriptorCount() / PART_OF_LIMIT, 0, DESCRIPTORS_MAX)
+                    : 0; // on Windows, an open file could not be renamed
+        }
+    }
+}

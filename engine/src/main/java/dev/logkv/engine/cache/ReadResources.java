@@ -1,0 +1,164 @@
+package dev.logkv.engine.cache;
+
+import dev.logkv.Stats;
+import dev.logkv.engine.measure.Histogram;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * What the reads of a group of stores share: the page cache, the block cache, and the threads for
+ * parallel reads. Thread-safe.
+ *
+ * <p>The block cache takes the part of the memory budget that memtables do not need, from an eighth
+ * to a half. If memory is scarce it takes an eighth, because the page cache makes better use of the
+ * rest. Without a shared budget, that of the largest open store applies.
+ */
+public final class ReadResources {
+
+    static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    /** The block cache takes at most this part of the heap, and of the machine's memory. */
+    private static final int PART_OF_HEAP = 8;
+
+    /** An epoch ends after this part of the page cache was read from disk, or after some time. */
+    private static final int EPOCHS_PER_TURNOVER = 4;
+
+    private static final long EPOCH_NANOS = 10_000_000_000L;
+
+    private final long sharedBudget;
+    private final ParallelLoads parallel;
+
+    /** Guarded by this. */
+    private final Set<Residency> stores = new HashSet<>();
+
+    private final LongAdder hits = new LongAdder();
+    private final LongAdder misses = new LongAdder();
+    private final AtomicInteger readsInFlight = new AtomicInteger();
+    private final Histogram readLatency = new Histogram();
+
+    private volatile BlockCache blocks = new BlockCache(0, hits);
+
+    /** The budget for which {@link #blocks} was made. Guarded by this. */
+    private long budget;
+
+    private final AtomicInteger epoch = new AtomicInteger(2);
+    private final AtomicLong epochBytes = new AtomicLong();
+    private volatile long epochBytesMax = Long.MAX_VALUE;
+    private volatile long epochStartNanos = System.nanoTime();
+
+    /**
+     * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
+     * @param threadsMax the most threads for parallel reads; with 0, a caller does all of its own
+     */
+    public ReadResources(long sharedBudget, int threadsMax) {
+        this.sharedBudget = sharedBudget;
+        this.parallel = new ParallelLoads(threadsMax);
+    }
+
+    public Stats.Cache stats() {
+        BlockCache cache = blocks;
+        return new Stats.Cache(
+                hits.sum(),
+                misses.sum(),
+                cache.bytes(),
+                cache.capacityBytes(),
+                readsInFlight.get(),
+                readLatency.latency());
+    }
+
+    public ParallelLoads parallel() {
+        return parallel;
+    }
+
+    BlockCache blocks() {
+        return blocks;
+    }
+
+    /** Returns the budget that a store with the given one counts on. */
+    long budgetFor(long own) {
+        return sharedBudget == Long.MAX_VALUE ? own : sharedBudget;
+    }
+
+    synchronized void add(Residency store) {
+        stores.add(store);
+        rebalance();
+    }
+
+    synchronized void remove(Residency store) {
+        stores.remove(store);
+        rebalance();
+    }
+
+    /** Decides for which stores memory is scarce, and sizes the block cache. */
+    synchronized void rebalance() {
+        long fileBytes = 0;
+        long memtableBytes = 0;
+        long largestBudget = 0;
+        long memoryBytes = HEAP_BYTES;
+        long pageCacheBytes = Long.MAX_VALUE;
+        for (Residency store : stores) {
+            fileBytes += store.fileBytes();
+            memtableBytes += store.memtableBytes();
+            largestBudget = Math.max(largestBudget, store.budget());
+            memoryBytes = Math.min(memoryBytes, store.memoryBytes());
+            pageCacheBytes = Math.min(pageCacheBytes, store.pageCacheBytes());
+        }
+        for (Residency store : stores) {
+            store.setScarce(fileBytes > store.pageCacheBytes());
+        }
+        epochBytesMax = pageCacheBytes / EPOCHS_PER_TURNOVER;
+        if (largestBudget > budget || largestBudget == 0) {
+            budget = largestBudget;
+            long heapBytes = HEAP_BYTES / PART_OF_HEAP;
+            blocks = new BlockCache(Math.min(budget / 2, heapBytes), hits);
+        }
+        long spare = fileBytes > pageCacheBytes ? 0 : largestBudget / 4 * 3 - memtableBytes;
+        long share = Math.clamp(spare, largestBudget / 8, largestBudget / 2);
+        blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
+    }
+
+    void countMiss() {
+        misses.increment();
+    }
+
+    /** Returns the argument for {@link #endRead}. */
+    long beginRead() {
+        readsInFlight.incrementAndGet();
+        return System.nanoTime();
+    }
+
+    void endRead(long startNanos, long bytes) {
+        long now = System.nanoTime();
+        readsInFlight.decrementAndGet();
+        readLatency.add(now - startNanos, 1);
+        long idleEpochs = (now - epochStartNanos) / EPOCH_NANOS;
+        if (idleEpochs > 0) {
+            advanceEpoch((int) Math.min(idleEpochs, 2)); // other programs evict pages too
+        }
+        displaced(bytes);
+    }
+
+    /**
+     * Returns a clock of evictions. A page that was used in this epoch or the previous one is
+     * almost certainly still in the page cache.
+     */
+    int epoch() {
+        return epoch.get();
+    }
+
+    /** Notes that some bytes have entered the page cache, and may have evicted as many. */
+    void displaced(long bytes) {
+        if (epochBytes.addAndGet(bytes) > epochBytesMax) {
+            advanceEpoch(1);
+        }
+    }
+
+    private void advanceEpoch(int count) {
+        epochBytes.set(0);
+        epochStartNanos = System.nanoTime();
+        epoch.addAndGet(count);
+    }
+}

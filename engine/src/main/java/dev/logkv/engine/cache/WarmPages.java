@@ -1,0 +1,62 @@
+package dev.logkv.engine.cache;
+
+import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.ReadSink;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a mapped file, whose pages are used so often that they normally stay in the page
+ * cache. If memory is scarce, a page is loaded before its use, unless it was used in this
+ * {@linkplain ReadResources#epoch epoch} or the previous one. That spares most reads a system call.
+ * A wrong guess costs a page fault. Thread-safe; a race only checks a page twice.
+ */
+public final class WarmPages {
+    private static final int PAGE_BITS = 12;
+    static final int PAGE_BYTES = 1 << PAGE_BITS;
+
+    private final CachedFile file;
+    private final long firstPage;
+
+    /** The epoch of each page's last use. Created when memory becomes scarce. */
+    private int @Nullable [] used;
+
+    /**
+     * @param from the offset at which these pages start
+     */
+    public WarmPages(CachedFile file, long from) {
+        this.file = file;
+        this.firstPage = from >>> PAGE_BITS;
+    }
+
+    /** Prepares a range for access through the mapping. */
+    public void require(long offset, long bytes) {
+        if (file.isScarce()) {
+            requirePages(offset >>> PAGE_BITS, (offset + bytes - 1) >>> PAGE_BITS);
+        }
+    }
+
+    private void requirePages(long from, long to) {
+        int[] epochs = used;
+        if (epochs == null) {
+            long pages = Math.ceilDiv(file.mapping().byteSize(), PAGE_BYTES);
+            epochs = new int[(int) Math.max(0, pages - firstPage)];
+            used = epochs;
+        }
+        int epoch = file.epoch();
+        long last = Math.min(to - firstPage, epochs.length - 1L);
+        for (long i = Math.max(0, from - firstPage); i <= last; i++) {
+            if (epochs[(int) i] != epoch) {
+                renew(firstPage + i, epochs[(int) i] == epoch - 1);
+                epochs[(int) i] = epoch;
+            }
+        }
+    }
+
+    private void renew(long page, boolean isRecent) {
+        long offset = page << PAGE_BITS;
+        if (!isRecent) {
+            file.load(offset, Math.min(PAGE_BYTES, file.mapping().byteSize() - offset));
+        }
+        ReadSink.take(file.mapping().get(Layouts.U8, offset)); // the kernel sees only accesses
+    }
+}

@@ -1,0 +1,27 @@
+/**
+ * What reads keep in memory, and how they reach the disk.
+ *
+ * <p>While all files fit into the page cache, reads use the mappings. Otherwise memory is
+ * <i>scarce</i> ({@link dev.logkv.engine.cache.Residency}), and a page fault is too expensive: it
+ * reads ahead, maps pages that the kernel must soon unmap, and delays safepoints. Each part of a
+ * file then has its own method:
+ *
+ * <ul>
+ *   <li>A get, or the start of a scan, copies its block or value with a positional read, and keeps
+ *       it in the {@code BlockCache} ({@link dev.logkv.engine.cache.CachedFile}).
+ *   <li>Indexes and locators stay mapped. Reads use them so often that the kernel keeps them, and
+ *       {@link dev.logkv.engine.cache.WarmPages} checks only those that were not used lately.
+ *   <li>Long scans and compactions read ahead ({@link dev.logkv.engine.cache.ColdPages}).
+ * </ul>
+ *
+ * <p>All three know when they would wait for the disk, and throw {@link dev.logkv.CacheMiss} there
+ * if the thread must not.
+ *
+ * <p>Nothing here can change a result. Files are immutable, a cached block has matched its
+ * checksum, and a positional read that fails or does not match is left to the mapping, which
+ * reports the problem. That also covers a file that another process has deleted or replaced.
+ */
+@NullMarked
+package dev.logkv.engine.cache;
+
+import org.jspecify.annotations.NullMarked;

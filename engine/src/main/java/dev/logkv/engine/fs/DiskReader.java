@@ -1,0 +1,101 @@
+package dev.logkv.engine.fs;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Positional reads through an {@link AsynchronousFileChannel}, the JDK's only {@code pread} that an
+ * interrupt does not close. Its executor runs each read on the calling thread.
+ */
+final class DiskReader implements PositionalReader {
+
+    /** Null on Windows, where a channel's executor must run a thread that awaits completions. */
+    private static final @Nullable ExecutorService EXECUTOR =
+            PageCache.IS_WINDOWS ? null : new CallerRuns();
+
+    private final AsynchronousFileChannel channel;
+
+    DiskReader(Path path) throws IOException {
+        channel = AsynchronousFileChannel.open(path, Set.of(StandardOpenOption.READ), EXECUTOR);
+    }
+
+    @Override
+    public boolean read(long offset, byte[] target) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(target);
+        while (buffer.hasRemaining()) {
+            if (await(channel.read(buffer, offset + buffer.position())) < 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int await(Future<Integer> read) throws IOException {
+        boolean isInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return read.get();
+                } catch (InterruptedException _) {
+                    isInterrupted = true;
+                } catch (ExecutionException e) {
+                    throw new IOException(e.getCause());
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            channel.close();
+        } catch (IOException _) {
+            // nothing was written, so nothing is lost
+        }
+    }
+
+    private static final class CallerRuns extends AbstractExecutorService {
+        @Override
+        public void execute(Runnable read) {
+            read.run();
+        }
+
+        @Override
+        public void shutdown() {}
+
+        @Override
+        public List<Runnable> shutdownNow() {
+            return List.of();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return false;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return false;
+        }
+
+        @Override
+        public boolean awaitTermination(long timeout, TimeUnit unit) {
+            return false;
+        }
+    }
+}
