@@ -7,6 +7,7 @@ import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.RedisProcess;
 import dev.logkv.server.conformance.SuiteComparison;
 import dev.logkv.server.testing.RespClient;
+import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "suite redis-suite")
 class RedisScriptsTest {
     private static final ServerOptions OPTIONS =
-            ServerOptions.builder().port(0).scripts(true).build();
+            ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS).scripts(true).build();
     private static final int SEEDS = Integer.getInteger("logkv.redis.scriptSeeds", 40);
     private static final int INPUTS_PER_SEED = 500;
 

@@ -8,6 +8,7 @@ import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
+import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.SocketTransport;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.resp.Text;
@@ -57,6 +58,7 @@ public final class LogKVServer implements AutoCloseable {
     private final @Nullable LogKV store;
     private final boolean ownsStore;
     private final EventLoop loop;
+    private final SocketThreads sockets;
     private final @Nullable Cluster cluster;
     private final Core core;
     private final Listener listener;
@@ -81,6 +83,7 @@ public final class LogKVServer implements AutoCloseable {
             EventLoops.stop(loop);
             throw new IllegalStateException("the store already has a server; close that one first");
         }
+        sockets = new SocketThreads(loop, options.ports().ioThreads());
         try {
             var node =
                     Node.create(loop, cluster, options.limits(), options.clock(), options.users());
@@ -99,7 +102,7 @@ public final class LogKVServer implements AutoCloseable {
             compactions = new Compactions(core.stores(), cluster);
             listener =
                     SocketTransport.listen(
-                            loop,
+                            sockets,
                             options.address(),
                             options.tls(),
                             node.clients()::countMax,
@@ -122,6 +125,7 @@ public final class LogKVServer implements AutoCloseable {
                         cluster,
                         options.durability(),
                         listener::address,
+                        options.ports().ioThreads(),
                         compactions);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
@@ -142,15 +146,14 @@ public final class LogKVServer implements AutoCloseable {
             port.start(loop);
         }
         var _ = core.ended().whenComplete((_, failure) -> endNode(failure));
-        loop.terminationFuture()
-                .addListener(
-                        end -> {
-                            if (!closing) {
-                                ended.completeExceptionally(
-                                        new IllegalStateException(
-                                                "the server's event loop has died", end.cause()));
-                            }
-                        });
+        sockets.onTermination(
+                cause -> {
+                    if (!closing) {
+                        ended.completeExceptionally(
+                                new IllegalStateException(
+                                        "the server's event loop has died", cause));
+                    }
+                });
     }
 
     private void endNode(@Nullable Throwable failure) {
@@ -333,12 +336,14 @@ public final class LogKVServer implements AutoCloseable {
             } finally {
                 listener.stopAccepting();
                 core.stop().join();
+                sockets.awaitOutput();
                 listener.drainConnections();
             }
         }
     }
 
     private void release() {
+        sockets.stop();
         EventLoops.stop(loop);
         Optional.ofNullable(http).ifPresent(HttpPort::close);
         Optional.ofNullable(interpreter).ifPresent(Interpreter::close);

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * Where a server listens. Null means not given, because a node of a cluster has other defaults.
  *
  * @param httpHosts the host names that HTTP requests may use
+ * @param ioThreads see {@link ServerOptions.Builder#ioThreads}
  */
 record PortOptions(
         @Nullable InetAddress bind,
         @Nullable Integer port,
         @Nullable Integer httpPort,
         Set<String> httpHosts,
-        @Nullable Tls tls) {
+        @Nullable Tls tls,
+        int ioThreads) {
 
     private static final int PORT_DEFAULT = 6379;
 
@@ -32,7 +34,7 @@ record PortOptions(
     }
 
     PortOptions at(InetAddress newBind, int newPort) {
-        return new PortOptions(newBind, newPort, httpPort, httpHosts, tls);
+        return new PortOptions(newBind, newPort, httpPort, httpHosts, tls, ioThreads);
     }
 
     InetSocketAddress address() {

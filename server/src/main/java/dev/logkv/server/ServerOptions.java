@@ -12,6 +12,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.net.PemFile;
+import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsIdentity;
 import dev.logkv.server.node.Acl;
@@ -163,6 +164,8 @@ public final class ServerOptions {
         private @Nullable Integer httpPort;
         private final Set<String> httpHosts = new HashSet<>();
         private @Nullable Tls tls;
+        private int ioThreads =
+                SocketThreads.defaultCount(Runtime.getRuntime().availableProcessors());
         private boolean sync;
         private @Nullable Compression compression;
         private boolean verifyReads = true;
@@ -252,6 +255,16 @@ public final class ServerOptions {
          */
         public Builder mutualTls(Path certificates, Path key, Path authorities) {
             tls = new Tls(certificates, key, Objects.requireNonNull(authorities));
+            return this;
+        }
+
+        /**
+         * Sets the number of threads for the clients' sockets and TLS, at most 128. As in Redis, it
+         * includes the thread that runs the commands, so 1 means no I/O threads. That is the
+         * default up to four cores; with more, it is half the cores, and at most 8.
+         */
+        public Builder ioThreads(int threads) {
+            ioThreads = (int) checked("ioThreads", threads, 1, SocketThreads.COUNT_MAX);
             return this;
         }
 
@@ -490,7 +503,7 @@ public final class ServerOptions {
          */
         public ServerOptions build() {
             return new ServerOptions(
-                    new PortOptions(bind, port, httpPort, httpHosts, tls),
+                    new PortOptions(bind, port, httpPort, httpHosts, tls, ioThreads),
                     new StoreOptions(
                             sync ? Durability.SYNC : Durability.BUFFERED,
                             memoryBytes,

@@ -6,6 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.testing.RespClient;
+import dev.logkv.server.testing.TestServer;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -51,7 +52,11 @@ class CommitContractTest {
     private final LogKVServer server =
             DecoratedServer.start(
                     store,
-                    ServerOptions.builder().port(0).untimedRounds().build(),
+                    ServerOptions.builder()
+                            .port(0)
+                            .ioThreads(TestServer.IO_THREADS)
+                            .untimedRounds()
+                            .build(),
                     BYTES_MAX,
                     this::commit);
     private final InetSocketAddress address = server.address();

@@ -68,6 +68,7 @@ class CoreTest {
                         null,
                         Durability.BUFFERED,
                         () -> new InetSocketAddress(0),
+                        1,
                         new Compactions(core.stores(), null)));
         Command set = core.commands().find(new byte[][] {Text.bytes("set")});
         core.commands()

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the embedding API: starting, sessions and closing. */
 @Tag("slow")
@@ -109,8 +111,10 @@ class LogKVServerTest {
         assertThatThrownBy(() -> session.execute("PING")).isInstanceOf(IllegalStateException.class);
     }
 
-    @Test
-    void close_endsBlockedSessionsAndClients() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void close_endsBlockedSessionsAndClients(int ioThreads) {
+        test.restart(options -> options.ioThreads(ioThreads));
         CompletableFuture<Reply> session = block(test.server().session());
         RespClient client = test.block("BLPOP queue 0");
 
@@ -123,8 +127,11 @@ class LogKVServerTest {
                 .isInstanceOf(IllegalStateException.class);
     }
 
-    @Test
-    void close_withBusySessionsAndClients_repliesToExactlyTheWritesThatRan() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void close_withBusySessionsAndClients_repliesToExactlyTheWritesThatRan(int ioThreads)
+            throws Exception {
+        test.restart(options -> options.ioThreads(ioThreads));
         LogKVServer server = test.server();
         var running = new CountDownLatch(4);
         var counts = new ArrayList<CompletableFuture<Long>>();
@@ -142,8 +149,10 @@ class LogKVServerTest {
         test.expect("GET n", Long.toString(acknowledged));
     }
 
-    @Test
-    void close_withAClientThatNeverReads_dropsItsOutput() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void close_withAClientThatNeverReads_dropsItsOutput(int ioThreads) throws Exception {
+        test.restart(options -> options.ioThreads(ioThreads));
         test.client().call("SET", "big", "x".repeat(8 << 20));
         RespClient deaf = test.connect();
         deaf.send("GET", "big").send("GET", "big").flush();

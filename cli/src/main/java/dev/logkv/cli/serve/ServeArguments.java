@@ -116,6 +116,15 @@ final class ServeArguments {
     int clientsMax = 16_384;
 
     @Option(
+            names = "--io-threads",
+            paramLabel = "N",
+            description =
+                    "Threads for sockets and TLS, including the one that runs commands, as in"
+                            + " Redis. Default: 1 up to four cores, otherwise half the cores, at"
+                            + " most 8.")
+    @Nullable Integer ioThreads;
+
+    @Option(
             names = "--notify-keyspace-events",
             paramLabel = "CLASSES",
             description =

@@ -65,6 +65,14 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         if (given.port != null) {
             options.port(NumberOption.checkedPort("--port", given.port, 0));
         }
+        if (given.ioThreads != null) {
+            try {
+                options.ioThreads(given.ioThreads);
+            } catch (IllegalArgumentException e) {
+                throw CommandFailure.usage(
+                        String.valueOf(e.getMessage()).replace("ioThreads", "--io-threads"));
+            }
+        }
         if (password != null) {
             options.password(password);
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One connection: its {@linkplain ClientState state}, the lane that owns it, and the way from its
  * input to a lane. The transport reports to it. Commands change its {@link ClientSession}.
  */
-public final class Client {
+public final class Client implements Transport.Receiver {
 
     /** A client may be held up once it has left this much output unread. */
     private static final long BACKLOG_BYTES = 256 << 10;
@@ -108,7 +108,7 @@ public final class Client {
 
     // What the transport reports.
 
-    /** Receives input, and takes ownership of the array. */
+    @Override
     public void received(byte[] bytes) {
         clients.received(bytes.length);
         if (!hasEnded()) {
@@ -119,13 +119,13 @@ public final class Client {
         }
     }
 
-    /** Learns that no more input will come. The requests that have arrived still run. */
+    @Override
     public void inputEnded() {
         input.end();
         wake();
     }
 
-    /** Learns that the transport has sent or discarded some output. */
+    @Override
     public void sent(long bytes) {
         boolean hadBacklog = hasBacklog();
         clients.sent(this, bytes);
@@ -135,7 +135,7 @@ public final class Client {
         }
     }
 
-    /** Learns that the connection is closed. */
+    @Override
     public void closed() {
         clients.remove(this);
     }

@@ -27,7 +27,7 @@ public final class Clients {
     private final WallClock clock;
     private final List<Consumer<Client>> resetListeners = new ArrayList<>();
     private final Map<Long, Client> byId = new LinkedHashMap<>();
-    private long countMax;
+    private volatile long countMax;
     private int bulkBytesMax;
     private long idleSecondsMax;
     private long inputBytes;
@@ -109,6 +109,7 @@ public final class Clients {
         client.transport().abort();
     }
 
+    /** Returns the limit for connections. Any thread may call this. */
     public long countMax() {
         return countMax;
     }
@@ -191,13 +192,19 @@ public final class Clients {
     /** Queues output for a client. Clients that leave too much unread are disconnected. */
     void write(Client client, byte[] bytes, int from, int count) {
         ClientOutput output = client.output();
-        if (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
-            killForOutput(client);
+        while (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
+            if (!client.transport().catchUp()) {
+                killForOutput(client);
+                break;
+            }
         }
         while (!output.isClosing()
                 && outputBytes > 0
                 && outputBytes + count > limits.totalBytesMax()) {
-            killForOutput(largest(other -> other.output().unreadBytes()));
+            Client slowest = largest(other -> other.output().unreadBytes());
+            if (!slowest.transport().catchUp()) {
+                killForOutput(slowest);
+            }
         }
         if (!output.isClosing()) {
             outputBytes += count;

@@ -3,6 +3,21 @@ package dev.logkv.server.connection;
 /** The server's end of a connection. All calls are on the event loop. */
 public interface Transport {
 
+    /** What a transport reports to: a {@link Client}, or a relay to one on another thread. */
+    interface Receiver {
+        /** Receives input, and takes ownership of the array. */
+        void received(byte[] bytes);
+
+        /** Learns that no more input will come. The requests that have arrived still run. */
+        void inputEnded();
+
+        /** Learns that the transport has sent or discarded some output. */
+        void sent(long bytes);
+
+        /** Learns that the connection is closed. */
+        void closed();
+    }
+
     /**
      * Queues output, which is copied. The transport reports its progress to {@link Client#sent}.
      */
@@ -10,6 +25,14 @@ public interface Transport {
 
     /** Starts to send the queued output. */
     void flush();
+
+    /**
+     * Reports the output that another thread has sent, after waiting for that thread but not for
+     * the peer. Returns whether there was any.
+     */
+    default boolean catchUp() {
+        return false;
+    }
 
     /** Stops or resumes the delivery of input. */
     void setReading(boolean reading);

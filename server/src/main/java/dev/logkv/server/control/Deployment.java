@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster null for a standalone server
  * @param address returns the address on which the server listens
+ * @param ioThreads the threads for sockets, including the server's loop
  */
 public record Deployment(
         Stores stores,
         @Nullable Cluster cluster,
         Durability durability,
         Supplier<InetSocketAddress> address,
+        int ioThreads,
         Compactions compactions) {}

@@ -139,6 +139,7 @@ public final class InfoCommand {
         report.add("server_time_usec", call.now() * 1000);
         report.add("uptime_in_seconds", uptime.toSeconds());
         report.add("uptime_in_days", uptime.toDays());
+        report.add("io_threads_active", deployment.ioThreads() > 1 ? 1 : 0);
     }
 
     /** Returns the version, from the module's descriptor or, on the class path, the manifest. */

@@ -132,6 +132,8 @@ public final class Settings {
                 Setting.fixed(
                         "cluster-require-full-coverage", () -> "no", "shards fail independently"),
                 Setting.fixed(
+                        "io-threads", () -> Integer.toString(deployment.ioThreads()), IMMUTABLE),
+                Setting.fixed(
                         "port",
                         () -> Integer.toString(deployment.address().get().getPort()),
                         IMMUTABLE),

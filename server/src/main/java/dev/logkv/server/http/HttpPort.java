@@ -81,7 +81,7 @@ public final class HttpPort implements AutoCloseable {
                         "/metrics",
                         _ -> scrape());
         try {
-            listener = new Listener(loop, address, tls, () -> CONNECTIONS_MAX, this::accept);
+            listener = new Listener(loop, loop, address, tls, () -> CONNECTIONS_MAX, this::accept);
         } catch (RuntimeException | Error e) {
             EventLoops.stop(loop);
             throw e;

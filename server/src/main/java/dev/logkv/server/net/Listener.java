@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -46,6 +47,8 @@ public final class Listener {
     /**
      * Binds an address. Connections wait in the backlog until {@link #startAccepting}.
      *
+     * @param loop accepts the connections
+     * @param connectionLoops serve them, and call the next two functions
      * @param tls null for plain connections
      * @param connectionsMax more connections are closed at once, so that they cannot use up the
      *     file descriptors that the store needs
@@ -54,6 +57,7 @@ public final class Listener {
      */
     public Listener(
             EventLoop loop,
+            EventLoopGroup connectionLoops,
             InetSocketAddress address,
             @Nullable Tls tls,
             LongSupplier connectionsMax,
@@ -79,7 +83,7 @@ public final class Listener {
                 };
         ChannelFuture bound =
                 new ServerBootstrap()
-                        .group(loop)
+                        .group(loop, connectionLoops)
                         .channelFactory(socketsFor(address))
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)

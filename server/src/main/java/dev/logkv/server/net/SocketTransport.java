@@ -1,13 +1,11 @@
 package dev.logkv.server.net;
 
-import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
@@ -21,14 +19,14 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a socket to its {@link Client}. Confined to the event loop. */
+/** Connects a socket to its client, or to the relay to it. Confined to the socket's thread. */
 public final class SocketTransport extends ChannelInboundHandlerAdapter implements Transport {
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
     /**
      * Output is handed to Netty in pieces of this size, so that memory is released as it is sent.
      */
-    private static final int PIECE_BYTES = 64 << 10;
+    static final int PIECE_BYTES = 64 << 10;
 
     /**
      * How long input is discarded after the last reply. Closing a socket with unread input resets
@@ -43,15 +41,15 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private static final int REFUSED_CONNECTIONS_MAX = 64;
 
     private final SocketChannel channel;
-    private final Function<Transport, Client> connector;
-    private @Nullable Client client;
+    private final Function<Transport, Receiver> connector;
+    private @Nullable Receiver client;
     private @Nullable ByteBuf piece;
     private int piecesInFlight;
     private boolean closing;
     private boolean inputEnded;
     private boolean hasRead;
 
-    private SocketTransport(SocketChannel channel, Function<Transport, Client> connector) {
+    private SocketTransport(SocketChannel channel, Function<Transport, Receiver> connector) {
         this.channel = channel;
         this.connector = connector;
     }
@@ -59,23 +57,28 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     /**
      * Binds an address.
      *
-     * @param clientsMax returns the current limit for connections
-     * @param connector registers a connection, on the given loop
+     * @param clientsMax returns the current limit for connections, on any thread
+     * @param connector registers a connection, on the server's loop
      */
     public static Listener listen(
-            EventLoop loop,
+            SocketThreads threads,
             InetSocketAddress address,
             @Nullable Tls tls,
             LongSupplier clientsMax,
-            Function<Transport, Client> connector) {
+            Function<Transport, Receiver> connector) {
         return new Listener(
-                loop,
+                threads.server(),
+                threads.group(),
                 address,
                 tls,
                 () -> clientsMax.getAsLong() + REFUSED_CONNECTIONS_MAX,
                 channel -> {
                     channel.config().setAllowHalfClosure(true);
-                    channel.pipeline().addLast(new SocketTransport(channel, connector));
+                    channel.pipeline()
+                            .addLast(
+                                    new SocketTransport(
+                                            channel,
+                                            socket -> threads.connect(channel, socket, connector)));
                 });
     }
 

@@ -1,11 +1,16 @@
 /**
- * The sockets: accepts connections with Netty, and moves bytes between them and their clients. It
- * runs on the same event loop as the lanes, so a request reaches its round without a hand-off
- * between threads.
+ * The sockets: accepts connections with Netty, and moves bytes between them and their clients.
+ * Without I/O threads it runs on the same event loop as the lanes, so a request reaches its round
+ * without a hand-off between threads.
  *
  * <p>A transport knows nothing of requests or commits. It sends whatever it is given, because the
  * outbox has already held that back until it was safe, and it reports what has left, by which the
- * server limits unread output. Moving sockets to other threads would therefore change only this
- * package.
+ * server limits unread output.
+ *
+ * <p>With I/O threads, the same {@code SocketTransport} runs on one of them, with TLS, and the
+ * client gets a {@code RelayTransport} instead. Only bytes cross threads; parsing stays on the
+ * server's loop, which also accepts the connections. Each connection keeps its order, but requests
+ * on connections of different I/O threads may overtake each other until they have run; see {@code
+ * IoLoops}.
  */
 package dev.logkv.server.net;

@@ -1,6 +1,7 @@
 package dev.logkv.server.conformance;
 
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,10 @@ class RedisSuiteTest {
     @Test
     void redisSuite_onLogKV_failsOnlyTheListedTests(@TempDir Path directory) throws IOException {
         String selected = System.getProperty("logkv.redis.units", UNITS);
-        new SuiteComparison(getClass(), directory, ServerOptions.builder().port(0).build())
+        new SuiteComparison(
+                        getClass(),
+                        directory,
+                        ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS).build())
                 .verify(
                         List.of(selected.split(",")),
                         List.of(UNITS.split(",")),

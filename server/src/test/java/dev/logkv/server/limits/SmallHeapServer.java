@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.server.testing.ChildServer;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.ServerProgram;
+import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
@@ -40,6 +41,7 @@ final class SmallHeapServer implements AutoCloseable {
                         ServerProgram.class,
                         List.of(
                                 "-Xmx256m",
+                                "-Dlogkv.ioThreads=" + TestServer.IO_THREADS,
                                 "-XX:+ExitOnOutOfMemoryError",
                                 "-Dio.netty.noUnsafe=true"),
                         directory.toString(),

@@ -25,14 +25,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests TLS on the Redis port, and the reading of its files. */
+/** Tests TLS on the Redis port, with and without I/O threads, and the reading of its files. */
 @Tag("slow")
+@ParameterizedClass
+@ValueSource(ints = {1, 3})
 class TlsTest {
     private static final TestIdentity SERVER = TestIdentity.server();
 
+    @Parameter int ioThreads;
     @TempDir Path temp;
 
     private final LogKV store = LogKV.inMemory();
@@ -230,7 +235,7 @@ class TlsTest {
     }
 
     private void start(ServerOptions.Builder options) {
-        server = LogKVServer.start(store, options.port(0).build());
+        server = LogKVServer.start(store, options.port(0).ioThreads(ioThreads).build());
     }
 
     private RespClient connect(TestIdentity trusted, TestIdentity own) throws Exception {

@@ -10,7 +10,12 @@ public final class ServerProgram {
     private ServerProgram() {}
 
     public static void main(String[] arguments) throws IOException {
-        ServerOptions options = ServerOptions.builder().port(0).password(arguments[1]).build();
+        ServerOptions options =
+                ServerOptions.builder()
+                        .port(0)
+                        .ioThreads(TestServer.IO_THREADS)
+                        .password(arguments[1])
+                        .build();
         serve(LogKVServer.start(Path.of(arguments[0]), options));
     }
 

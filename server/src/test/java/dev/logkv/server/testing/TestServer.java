@@ -25,6 +25,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class TestServer implements BeforeEachCallback, AfterEachCallback {
     public static final long START_MILLIS = 1_800_000_000_000L;
 
+    /**
+     * The I/O threads of the tests' servers. The default does not depend on the machine, because
+     * some tests rely on the order of requests on different connections.
+     */
+    public static final int IO_THREADS = Integer.getInteger("logkv.ioThreads", 1);
+
     private final AtomicLong millis = new AtomicLong(START_MILLIS);
     private final List<RespClient> clients = new ArrayList<>();
     private Consumer<ServerOptions.Builder> settings;
@@ -130,7 +136,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
     private void start() {
         ServerOptions.Builder options =
                 ServerOptions.builder().port(0).clock(() -> Instant.ofEpochMilli(millis.get()));
-        settings.accept(options);
+        settings.accept(options.ioThreads(IO_THREADS));
         server = LogKVServer.start(store, options.build());
         client = connect();
     }

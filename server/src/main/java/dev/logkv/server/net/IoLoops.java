@@ -1,0 +1,45 @@
+package dev.logkv.server.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The event loops of the I/O threads. A new connection goes to the first loop that has only a few,
+ * or else to the one with the fewest.
+ *
+ * <p>A few connections thus share one poll and one hand-off, and their requests keep {@linkplain
+ * OrderedSelector their order of arrival}, which different threads cannot know.
+ */
+final class IoLoops extends MultiThreadIoEventLoopGroup {
+
+    /** A loop takes this many connections before the next one is used. */
+    static final int FEW_CONNECTIONS = 8;
+
+    private record Member(EventLoop loop, AtomicInteger connections) {
+        int load() {
+            return Math.max(connections.get() + 1, FEW_CONNECTIONS);
+        }
+    }
+
+    private final List<Member> members = new ArrayList<>();
+
+    IoLoops(int threads) {
+        super(threads, EventLoops.threads("logkv-io"), EventLoops.handlers());
+        forEach(loop -> members.add(new Member((EventLoop) loop, new AtomicInteger())));
+    }
+
+    @Override
+    public ChannelFuture register(Channel channel) {
+        Member chosen = Collections.min(members, Comparator.comparingInt(Member::load));
+        chosen.connections().incrementAndGet();
+        channel.closeFuture().addListener(_ -> chosen.connections().decrementAndGet());
+        return chosen.loop().register(channel);
+    }
+}
