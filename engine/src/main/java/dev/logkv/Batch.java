@@ -73,6 +73,18 @@ public interface Batch {
         return this;
     }
 
+    /**
+     * Declares that the caller throttles itself, as an event loop must that also serves reads. The
+     * write then returns without the pause that it owes, and the caller withholds further writes
+     * for the {@link LogKV#writeDelay}. The time for which it has withheld writes during a stall
+     * counts toward the {@linkplain Options.Builder#stallTimeout stall timeout}.
+     *
+     * <p>The declaration is not checked. A caller that ignores the delay runs into stalls sooner.
+     */
+    default Batch deferThrottling() {
+        return this;
+    }
+
     /** Returns the number of operations added. Deletions of empty ranges are not counted. */
     int count();
 }

@@ -3,6 +3,7 @@ package dev.logkv;
 import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.store.StoreOpener;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -546,6 +547,17 @@ public interface LogKV extends Bucket, AutoCloseable {
      */
     default long headroomBytes() {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns how long a caller that {@linkplain Batch#deferThrottling throttles itself} should
+     * withhold its writes before it asks again; zero if it may write now. A write may still wait
+     * for the write lock, the next log segment or disk space. Once a stall has exceeded its
+     * timeout, the result is zero, and such a caller's writes fail at once. The call is cheap and
+     * never waits.
+     */
+    default Duration writeDelay() {
+        return Duration.ZERO;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.logkv.lua;
 
+import dev.logkv.CacheMiss;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.ScriptException;
 import java.lang.foreign.Arena;
@@ -79,7 +80,7 @@ final class Guard implements AutoCloseable {
         boolean aborted;
         synchronized (this) {
             running = 0;
-            aborted = failure != null;
+            aborted = failure != null && !(failure instanceof CacheMiss); // a miss is routine
             failure = null;
         }
         clearHook(main);

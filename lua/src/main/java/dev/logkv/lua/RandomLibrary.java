@@ -1,7 +1,5 @@
 package dev.logkv.lua;
 
-import java.util.concurrent.ThreadLocalRandom;
-
 /**
  * Replaces {@code math.random} with POSIX's {@code lrand48}, as Redis does. Each run starts from a
  * random seed.
@@ -14,8 +12,8 @@ final class RandomLibrary {
         machine.define("randomseed", this::seed);
     }
 
-    void reset() {
-        state = ThreadLocalRandom.current().nextLong();
+    void reset(long seed) {
+        state = seed;
     }
 
     private int seed(Stack lua) {

@@ -65,7 +65,7 @@ final class Sandbox {
     void enter(Interpreter.Invocation invocation) {
         redis.reset(invocation);
         json.reset();
-        random.reset();
+        random.reset(invocation.randomSeed());
         pushList(invocation.keys());
         pushList(invocation.arguments());
         setInput();

@@ -39,7 +39,7 @@ final class Core {
         this.node = node;
         int commandBytesMax = node.limits().commandBytesMax();
         stores = new Stores(backend.store());
-        lanes = new Lanes(node, backend);
+        lanes = new Lanes(node, commands, backend);
         observer = new ClusterObserver(node.loop(), lanes, stores, commandBytesMax);
         admission =
                 new Admission(
@@ -97,6 +97,11 @@ final class Core {
     /** See {@link Lanes#stop}. */
     CompletableFuture<@Nullable Void> stop() {
         return lanes.stop();
+    }
+
+    /** See {@link Lanes#close}. */
+    void close() {
+        lanes.close();
     }
 
     /** Completes when the cluster has removed this node; fails if the node cannot continue. */

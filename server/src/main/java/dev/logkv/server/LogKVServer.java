@@ -345,6 +345,7 @@ public final class LogKVServer implements AutoCloseable {
     private void release() {
         sockets.stop();
         EventLoops.stop(loop);
+        Optional.ofNullable(core).ifPresent(Core::close); // null if the start has failed early
         Optional.ofNullable(http).ifPresent(HttpPort::close);
         Optional.ofNullable(interpreter).ifPresent(Interpreter::close);
         SERVED.remove(store);

@@ -61,6 +61,11 @@ public final class Measures {
         return new Stall(counter(cause), Recorder.present().stall(store, cause.name()));
     }
 
+    /** Counts a write stall that the writer spends outside the store. */
+    public void addStall(Cause cause, long nanos) {
+        counter(cause).add(nanos);
+    }
+
     /** Returns the totals of the write stalls with the given cause. */
     public Stalls stalls(Cause cause) {
         return counter(cause).stalls();

@@ -46,6 +46,7 @@ final class BatchBuilder implements Batch {
     private boolean hasPut;
     private boolean hasRangeDeletion;
     private boolean usesReserve;
+    private boolean defersThrottling;
     private Set<Integer> ids = Set.of();
     private int lastId = -1;
     private boolean finished;
@@ -143,6 +144,15 @@ final class BatchBuilder implements Batch {
         synchronized (lock) {
             checkNotFinished();
             usesReserve = true;
+        }
+        return this;
+    }
+
+    @Override
+    public Batch deferThrottling() {
+        synchronized (lock) {
+            checkNotFinished();
+            defersThrottling = true;
         }
         return this;
     }
@@ -262,7 +272,7 @@ final class BatchBuilder implements Batch {
         synchronized (lock) {
             finished = true;
             return new Mutation.Several(
-                    encoded, length, count, spaceKind(), ids, this::checkBuckets);
+                    encoded, length, count, spaceKind(), defersThrottling, ids, this::checkBuckets);
         }
     }
 

@@ -24,6 +24,7 @@ import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -272,6 +273,12 @@ final class Store extends StoreBucket implements LogKV {
     public Stats stats() {
         checkOpen();
         return StatsReport.of(parts, catalog.count());
+    }
+
+    @Override
+    public Duration writeDelay() {
+        checkOpen();
+        return Duration.ofMillis(parts.throttle().delayMillis());
     }
 
     @Override

@@ -151,9 +151,9 @@ public final class ActiveSegment {
     }
 
     /** Throttles a writer that outpaces the background work. Call it without the write lock. */
-    void pace(double filled) {
+    void pace(double filled, boolean isDeferred) {
         if (filled > 0) {
-            throttle.pace(supply.lag(filled), log.appendedBytes());
+            throttle.pace(supply.lag(filled), log.appendedBytes(), isDeferred);
         }
     }
 

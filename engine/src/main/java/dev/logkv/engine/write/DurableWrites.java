@@ -75,7 +75,7 @@ public final class DurableWrites {
         } finally {
             lock.unlock();
         }
-        active.pace(filled);
+        active.pace(filled, mutation.defersThrottling());
         return last;
     }
 
@@ -113,8 +113,8 @@ public final class DurableWrites {
      * Waits during a write stall, see {@link Throttle#enter}. Each writer calls this on its own
      * thread, because a stalled sync task could not fsync what other writers have appended.
      */
-    void enter() {
-        throttle.enter();
+    void enter(Mutation mutation) {
+        throttle.enter(mutation.defersThrottling());
     }
 
     /**
@@ -141,7 +141,10 @@ public final class DurableWrites {
         } finally {
             lock.unlock();
         }
-        active.pace(filled);
+        if (filled > 0) {
+            active.pace(
+                    filled, group.stream().allMatch(write -> write.mutation().defersThrottling()));
+        }
     }
 
     private void stage(PendingWrite write, StagedGroup staged) {

@@ -160,7 +160,7 @@ public final class GroupCommit implements Task {
                 noteCompany();
             }
         }
-        durableWrites.enter();
+        durableWrites.enter(mutation);
         return Faults.await(scheduler, submit(mutation).acknowledged());
     }
 

@@ -49,6 +49,11 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
      */
     byte spaceKind();
 
+    /** See {@link dev.logkv.Batch#deferThrottling}. */
+    default boolean defersThrottling() {
+        return false;
+    }
+
     /** A condition that must hold when a mutation is written, see {@link Mutation#check}. */
     @FunctionalInterface
     interface Precondition {
@@ -104,6 +109,7 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
             int length,
             int operations,
             byte spaceKind,
+            boolean defersThrottling,
             Set<Integer> buckets,
             Precondition precondition)
             implements Mutation {

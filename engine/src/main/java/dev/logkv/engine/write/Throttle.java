@@ -12,6 +12,7 @@ import dev.logkv.engine.task.Scheduler;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writers stall when another memtable would not fit the memory budget, until one is flushed.
  * They also stall briefly while a bulk load is installed.
+ *
+ * <p>A writer that {@linkplain dev.logkv.Batch#deferThrottling defers throttling} is told the
+ * {@linkplain #delayMillis delay} instead, and waits elsewhere.
  */
 public final class Throttle {
 
@@ -67,6 +71,9 @@ public final class Throttle {
      */
     private static final int SEALED_FREE = 4;
 
+    /** How often a writer that defers throttling asks whether a stall has ended. */
+    private static final long POLL_MILLIS = 1;
+
     private final Scheduler scheduler;
     private final ReadState state;
     private final long memoryBudget;
@@ -86,6 +93,17 @@ public final class Throttle {
 
     /** Completes when the stall ends; null if there is none. */
     private volatile @Nullable CompletableFuture<@Nullable Void> stopped;
+
+    /** The last stall that a writer was told of, and since when. Guarded by this. */
+    private @Nullable CompletableFuture<@Nullable Void> withheld;
+
+    private long withheldMillis;
+
+    /** The deferred pauses that are too short to be reported yet. Guarded by this. */
+    private long deferredNanos;
+
+    /** When the deferred pauses end, on the scheduler's clock. */
+    private volatile long resumeMillis = Long.MIN_VALUE;
 
     private final AtomicLong pausedNanos = new AtomicLong();
 
@@ -202,6 +220,28 @@ public final class Throttle {
         }
     }
 
+    /** Implements {@link dev.logkv.LogKV#writeDelay}. */
+    public long delayMillis() {
+        CompletableFuture<@Nullable Void> wait = stopped;
+        if (wait != null) {
+            return Math.min(withhold(wait), POLL_MILLIS);
+        }
+        long now = scheduler.millis();
+        return Math.max(resumeMillis, now) - now;
+    }
+
+    /** Measures a stall from the first call on. Returns the time left until its timeout. */
+    @SuppressWarnings("ReferenceEquality") // each stall has its own future
+    private synchronized long withhold(CompletableFuture<@Nullable Void> wait) {
+        if (wait != withheld) {
+            withheld = wait;
+            withheldMillis = scheduler.millis();
+            Stall stall = measures.stall(cause());
+            var _ = wait.whenComplete((_, _) -> stall.close());
+        }
+        return Math.max(0, stallTimeout.toMillis() - (scheduler.millis() - withheldMillis));
+    }
+
     /** Returns whether writers are stalled. */
     boolean isStopped() {
         return stopped != null;
@@ -212,12 +252,13 @@ public final class Throttle {
      *
      * @throws LogKVException.Io if the stall timeout expires
      */
-    void enter() {
+    void enter(boolean isDeferred) {
         CompletableFuture<@Nullable Void> wait = stopped;
         if (wait != null) {
             Cause cause = cause();
-            try (Stall _ = measures.stall(cause)) {
-                if (!scheduler.await(wait, stallTimeout.toMillis())) {
+            long millis = isDeferred ? withhold(wait) : stallTimeout.toMillis();
+            try (Stall _ = isDeferred ? null : measures.stall(cause)) {
+                if (!scheduler.await(wait, millis)) {
                     measures.writeRefused();
                     throw tooLong(cause);
                 }
@@ -257,7 +298,7 @@ public final class Throttle {
      * @param lag see {@link SegmentSupply#lag}
      * @param appendedBytes the total bytes appended to the log
      */
-    void pace(double lag, long appendedBytes) {
+    void pace(double lag, long appendedBytes, boolean isDeferred) {
         long bytes =
                 Math.min(appendedBytes - pacedBytes.getAndSet(appendedBytes), CHARGED_BYTES_MAX);
         double forSpace = spaceDebt * spaceDebt * PAUSE_NANOS * bytes / PACE_BYTES;
@@ -267,11 +308,24 @@ public final class Throttle {
         if (owed > 0 || forSpace > 0) {
             long nanos = Math.max(Math.min((long) owed, PAUSE_NANOS_MAX), (long) forSpace);
             boolean isForSegment = Math.max(forDebt, forSpace) < forSegment;
-            try (Stall _ = measures.stall(isForSegment ? Cause.SEGMENT : Cause.BACKLOG)) {
-                scheduler.pause(nanos);
+            Cause cause = isForSegment ? Cause.SEGMENT : Cause.BACKLOG;
+            if (isDeferred) {
+                defer(nanos);
+                measures.addStall(cause, nanos);
+            } else {
+                try (Stall _ = measures.stall(cause)) {
+                    scheduler.pause(nanos);
+                }
             }
             pausedNanos.addAndGet(nanos);
         }
+    }
+
+    private synchronized void defer(long nanos) {
+        deferredNanos += nanos;
+        long millis = TimeUnit.NANOSECONDS.toMillis(deferredNanos);
+        deferredNanos -= TimeUnit.MILLISECONDS.toNanos(millis);
+        resumeMillis = Math.max(resumeMillis, scheduler.millis() + millis);
     }
 
     public double debt() {

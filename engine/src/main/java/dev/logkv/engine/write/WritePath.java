@@ -104,7 +104,7 @@ public final class WritePath {
 
     private void append(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         if (throttle.isStopped()) {
-            throttle.enter();
+            throttle.enter(false);
         }
         if (starvationGuard.hasTurn()) {
             starvationGuard.giveWay(kind, bucket, key);
@@ -127,7 +127,7 @@ public final class WritePath {
             }
             throw e;
         }
-        active.pace(filled);
+        active.pace(filled, false);
     }
 
     /**
@@ -155,7 +155,7 @@ public final class WritePath {
 
     private long append(Mutation mutation) {
         if (throttle.isStopped()) {
-            throttle.enter();
+            throttle.enter(mutation.defersThrottling());
         }
         starvationGuard.giveWay(mutation);
         double filled;
@@ -181,7 +181,7 @@ public final class WritePath {
             }
             throw e;
         }
-        active.pace(filled);
+        active.pace(filled, mutation.defersThrottling());
         return last;
     }
 

@@ -20,6 +20,7 @@ public final class Command {
     private final Scope scope;
     private final Set<Flag> flags;
     private final Set<Category> categories;
+    private final boolean isRepeatable;
     private final Access access;
     private final Route route;
     private final Predicate<byte[][]> blockOption;
@@ -36,6 +37,12 @@ public final class Command {
         scope = row.scope;
         flags = EnumSet.copyOf(row.flags);
         categories = Collections.unmodifiableSet(categories(row.subjects, flags));
+        isRepeatable =
+                scope == Scope.KEY
+                        || flags.contains(Flag.RUNS_TRANSACTION)
+                        || flags.contains(Flag.WATCHES)
+                        || (flags.contains(Flag.IN_SCRIPTS)
+                                && !flags.contains(Flag.REPORTS_STATISTICS));
         access = row.access;
         route = row.route;
         blockOption = row.blockOption;
@@ -86,6 +93,11 @@ public final class Command {
     /** Returns whether it may change data, itself or through the commands that its script calls. */
     public boolean mayWrite() {
         return has(Flag.WRITE) || (has(Flag.RUNS_SCRIPT) && !has(Flag.READONLY));
+    }
+
+    /** Returns whether undoing it leaves no trace, so that its request can run again. */
+    public boolean isRepeatable() {
+        return isRepeatable;
     }
 
     public boolean isAllowedInScripts() {

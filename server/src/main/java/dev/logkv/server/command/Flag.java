@@ -29,6 +29,10 @@ public enum Flag {
     /** It may come between {@code CLIENT CACHING} and the command that this is meant for. */
     KEEPS_CACHING,
 
+    /** Its first argument is the database of its client's later commands. */
+    SELECTS_DATABASE,
+    /** It reports statistics, which must include the earlier commands of its transaction. */
+    REPORTS_STATISTICS,
     /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
     NOT_QUEUED,
     /**

@@ -36,6 +36,9 @@ public final class Client implements Transport.Receiver {
 
     private long activeMillis;
 
+    /** When the request that waits for the disk was first queued; 0 if there is none. */
+    private long parkedSinceNanos;
+
     Client(long id, Transport transport, @Nullable User user, Clients clients, Intake intake) {
         this.id = id;
         this.transport = transport;
@@ -79,6 +82,15 @@ public final class Client implements Transport.Receiver {
 
     public boolean isWaiting() {
         return state instanceof Waiting;
+    }
+
+    /** Returns whether it waits for a reason that {@linkplain Reason#blocks blocks}. */
+    public boolean isBlocked() {
+        return state instanceof Waiting waiting && waiting.reason().blocks();
+    }
+
+    public boolean isParked() {
+        return waitsFor(Reason.DISK);
     }
 
     public boolean isRunning() {
@@ -154,7 +166,7 @@ public final class Client implements Transport.Receiver {
                 lane.enqueue(this);
             }
         }
-        input.updateReading(!hasEnded() && !isWaiting() && !hasBacklog());
+        input.updateReading(!hasEnded() && !isBlocked() && !hasBacklog());
     }
 
     /** Admits the next request outside any lane, and returns its lane. */
@@ -200,7 +212,15 @@ public final class Client implements Transport.Receiver {
 
     public void beginQueueing(long nanos) {
         assert state == Plain.IDLE : state;
-        state = new Queued(nanos);
+        state = new Queued(parkedSinceNanos == 0 ? nanos : parkedSinceNanos);
+        parkedSinceNanos = 0;
+    }
+
+    /**
+     * Makes the latency of a request that waits for the disk count from when it was first queued.
+     */
+    public void keepQueuedTime(long nanos) {
+        parkedSinceNanos = nanos;
     }
 
     public void beginTurn() {
@@ -229,7 +249,7 @@ public final class Client implements Transport.Receiver {
         }
         assert state == Plain.IDLE || isRunning() : state;
         state = waiting;
-        clients.countWaiting(1);
+        clients.countWaiting(waiting.reason(), 1);
     }
 
     /** Ends its wait, if it has one. The caller then replies or {@linkplain #wake wakes} it. */
@@ -237,7 +257,7 @@ public final class Client implements Transport.Receiver {
         if (state instanceof Waiting waiting) {
             state = Plain.IDLE;
             activeMillis = clients.millis();
-            clients.countWaiting(-1);
+            clients.countWaiting(waiting.reason(), -1);
             waiting.release().run();
         }
     }

@@ -3,18 +3,35 @@ package dev.logkv.server.connection;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.RequestParser;
+import java.util.ArrayDeque;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a client has sent and the server has not run: bytes, and at most one parsed request. */
+/**
+ * What a client has sent and the server has not run. In order, that is at most one admitted
+ * request, those that were parsed ahead, and bytes.
+ */
 public final class ClientInput {
 
     /** Input is not read while a client that can run has this much of it queued. */
     private static final long QUEUED_BYTES_MAX = 128 << 10;
 
+    /** The number of requests that are parsed ahead, for the sake of their disk reads. */
+    private static final int AHEAD_MAX = 63;
+
     private final Transport transport;
     private final RequestParser parser;
     private @Nullable Pending pending;
     private long pendingBytes;
+    private final ArrayDeque<byte[][]> ahead = new ArrayDeque<>(0);
+    private long aheadBytes;
+
+    /** Whether nothing may be parsed until the requests ahead have run. */
+    private boolean isAheadClosed;
+
+    /** The error that follows the requests ahead. */
+    private @Nullable ProtocolException aheadError;
+
     private long countedBytes;
     private boolean isReading = true;
     private boolean hasEnded;
@@ -26,7 +43,38 @@ public final class ClientInput {
 
     /** Parses the next request, or returns null if it has not arrived completely. */
     public byte @Nullable [][] parse(boolean isAuthenticated) throws ProtocolException {
+        byte[][] request = ahead.poll();
+        if (request != null) {
+            aheadBytes -= RequestParser.heapBytes(request);
+            return request;
+        }
+        if (aheadError != null) {
+            throw aheadError;
+        }
+        isAheadClosed = false;
         return parser.next(isAuthenticated);
+    }
+
+    /**
+     * Parses some further requests of an authenticated client early, and shows each once.
+     *
+     * @param visitor returns false for a request that must run before the next is parsed
+     */
+    public void lookAhead(Predicate<byte[][]> visitor) {
+        try {
+            while (!isAheadClosed && ahead.size() < AHEAD_MAX && aheadBytes < QUEUED_BYTES_MAX) {
+                byte[][] request = parser.next(true);
+                if (request == null) {
+                    return;
+                }
+                ahead.add(request);
+                aheadBytes += RequestParser.heapBytes(request);
+                isAheadClosed = !visitor.test(request);
+            }
+        } catch (ProtocolException e) {
+            aheadError = e;
+            isAheadClosed = true;
+        }
     }
 
     /** Keeps a request as the next to run. */
@@ -48,9 +96,9 @@ public final class ClientInput {
         return taken;
     }
 
-    /** Returns the size of the input that has not been parsed yet. */
+    /** Returns the size of the input that has not been admitted yet. */
     public long queuedBytes() {
-        return parser.queuedBytes();
+        return parser.queuedBytes() + aheadBytes;
     }
 
     /** Returns whether the peer has said that it sends no more. */
@@ -73,6 +121,8 @@ public final class ClientInput {
 
     void clear() {
         parser.clear();
+        ahead.clear();
+        aheadBytes = 0;
         takePending();
     }
 
@@ -82,7 +132,7 @@ public final class ClientInput {
 
     /** A client that cannot run is still read, up to its limit, to notice when it disconnects. */
     void updateReading(boolean canRun) {
-        boolean reads = !canRun || parser.queuedBytes() < QUEUED_BYTES_MAX;
+        boolean reads = !canRun || queuedBytes() < QUEUED_BYTES_MAX;
         if (reads != isReading) {
             isReading = reads;
             transport.setReading(reads);
@@ -92,7 +142,10 @@ public final class ClientInput {
     long retainedBytes() {
         Gather gather =
                 pending != null && pending.request() instanceof Run run ? run.gather() : null;
-        return parser.retainedBytes() + pendingBytes + (gather == null ? 0 : gather.bytes());
+        return parser.retainedBytes()
+                + aheadBytes
+                + pendingBytes
+                + (gather == null ? 0 : gather.bytes());
     }
 
     /** Returns this client's part of the total that {@link Clients} limits. */

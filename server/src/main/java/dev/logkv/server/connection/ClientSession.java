@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client's commands have set on its connection. */
 public final class ClientSession {
-    private final WatchedKeys watched = new WatchedKeys();
+    private WatchedKeys watched = new WatchedKeys();
 
     private int database;
     private boolean resp3;
@@ -152,6 +152,22 @@ public final class ClientSession {
     public void endTransaction() {
         transaction = null;
         watched.clear();
+    }
+
+    /**
+     * Like {@link #endTransaction}, but returns the watched keys, whose lanes still report to them.
+     * The caller either clears them or passes them to {@link #restoreTransaction}.
+     */
+    public WatchedKeys detachTransaction() {
+        WatchedKeys detached = watched;
+        transaction = null;
+        watched = new WatchedKeys();
+        return detached;
+    }
+
+    public void restoreTransaction(Transaction detached, WatchedKeys detachedKeys) {
+        transaction = detached;
+        watched = detachedKeys;
     }
 
     public WatchedKeys watched() {

@@ -47,6 +47,18 @@ public sealed interface ClientState {
         /** The election of its shard's leader. */
         LEADER,
         /** The result of an operation on another thread. */
-        RESULT
+        RESULT,
+        /** The data that its request has missed in the cache. It is <i>parked</i>. */
+        DISK,
+        /** The end of a write stall. */
+        STALL;
+
+        /**
+         * Returns whether the wait is visible to clients, and may last indefinitely. Any other is
+         * only the server being slow.
+         */
+        public boolean blocks() {
+            return this != DISK && this != STALL;
+        }
     }
 }

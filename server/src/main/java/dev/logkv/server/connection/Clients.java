@@ -181,8 +181,8 @@ public final class Clients {
         inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
     }
 
-    void countWaiting(int difference) {
-        statistics.add(Gauge.BLOCKED_CLIENTS, difference);
+    void countWaiting(ClientState.Reason reason, int difference) {
+        statistics.add(reason.blocks() ? Gauge.BLOCKED_CLIENTS : Gauge.PARKED_CLIENTS, difference);
     }
 
     void received(long bytes) {

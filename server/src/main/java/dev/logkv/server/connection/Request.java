@@ -18,6 +18,7 @@ public sealed interface Request {
      * @param slot the slot by which it was routed, or {@link Slots#NONE}
      * @param nextScanSlot see {@link Caller#nextScanSlot}
      * @param gather its progress, if it runs on several shards
+     * @param retry null unless it has parked
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Run(
@@ -26,23 +27,32 @@ public sealed interface Request {
             @Nullable User user,
             int slot,
             int nextScanSlot,
-            @Nullable Gather gather)
+            @Nullable Gather gather,
+            @Nullable Retry retry)
             implements Request {
 
         public Run(Command command, byte[][] arguments, @Nullable User user) {
-            this(command, arguments, user, Slots.NONE, 0, null);
+            this(command, arguments, user, Slots.NONE, 0, null, null);
         }
 
         public Run at(int slot, int nextScanSlot) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
         }
 
         public Run with(Gather gather) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+        }
+
+        public Run with(Retry retry) {
+            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+        }
+
+        public Run withoutRetry() {
+            return new Run(command, arguments, user, slot, nextScanSlot, gather, null);
         }
 
         public Run with(byte[][] arguments) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather);
+            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
         }
     }
 

@@ -7,6 +7,7 @@ import static dev.logkv.server.command.Flag.NETWORK_ONLY;
 import static dev.logkv.server.command.Flag.NOT_QUEUED;
 import static dev.logkv.server.command.Flag.NO_AUTH;
 import static dev.logkv.server.command.Flag.SECRET;
+import static dev.logkv.server.command.Flag.SELECTS_DATABASE;
 import static dev.logkv.server.command.Flag.WHILE_SUBSCRIBED;
 
 import dev.logkv.server.acl.User;
@@ -58,7 +59,7 @@ public final class ConnectionCommands {
                 .runs(self, ConnectionCommands::auth);
         group.connection("select", 2, "index")
                 .noKeys()
-                .ordinary(FAST, IN_SCRIPTS, NEEDS_SESSION)
+                .ordinary(FAST, IN_SCRIPTS, NEEDS_SESSION, SELECTS_DATABASE)
                 .runs(ConnectionCommands::select);
         group.connection("ping", -1, "[message]")
                 .noKeys()

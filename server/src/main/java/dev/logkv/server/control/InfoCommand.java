@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+import static dev.logkv.server.command.Flag.REPORTS_STATISTICS;
 
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
@@ -96,7 +97,7 @@ public final class InfoCommand {
         Rows group = table.group(Group.SERVER);
         group.node("info", -1, "[section [section ...]]")
                 .noKeys()
-                .dangerous(IN_SCRIPTS)
+                .dangerous(IN_SCRIPTS, REPORTS_STATISTICS)
                 .runs(self, InfoCommand::run);
     }
 

@@ -7,6 +7,7 @@ import static dev.logkv.server.command.Flag.RUNS_TRANSACTION;
 import static dev.logkv.server.command.Flag.WATCHES;
 import static dev.logkv.server.command.Permission.ANY;
 
+import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
@@ -15,7 +16,9 @@ import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.lane.Execution;
@@ -64,10 +67,24 @@ public final class TransactionCommands {
         call.reply().ok();
     }
 
+    /** If the request parks, the keys stay watched, and the retry checks them again. */
     private static void exec(Call call) {
-        Client client = Client.of(call);
-        boolean dirty = client.session().watched().isDirty(call.now());
-        Transaction transaction = end(client, "EXEC");
+        ClientSession session = Client.of(call).session();
+        Transaction transaction = transactionOf(session, "EXEC");
+        WatchedKeys watched = session.detachTransaction();
+        try {
+            run(call, transaction, watched.isDirty(call.now()));
+        } catch (CacheMiss miss) {
+            session.restoreTransaction(transaction, watched);
+            throw miss;
+        } finally {
+            if (session.transaction() == null) {
+                watched.clear();
+            }
+        }
+    }
+
+    private static void run(Call call, Transaction transaction, boolean dirty) {
         if (transaction.hasFailed()) {
             throw new CommandException(
                     "EXECABORT Transaction discarded because of previous errors.");
@@ -76,7 +93,7 @@ public final class TransactionCommands {
             call.reply().nilArray();
             return;
         }
-        Execution.of(call).onUndo(client.session().save());
+        Execution.of(call).onUndo(Client.of(call).session().save());
         call.reply().array(transaction.queue().size());
         try {
             for (Transaction.Queued queued : transaction.queue()) {
@@ -90,16 +107,17 @@ public final class TransactionCommands {
     }
 
     private static void discard(Call call) {
-        end(Client.of(call), "DISCARD");
+        ClientSession session = Client.of(call).session();
+        transactionOf(session, "DISCARD");
+        session.endTransaction();
         call.reply().ok();
     }
 
-    private static Transaction end(Client client, String command) {
-        Transaction transaction = client.session().transaction();
+    private static Transaction transactionOf(ClientSession session, String command) {
+        Transaction transaction = session.transaction();
         if (transaction == null) {
             throw new CommandException("ERR " + command + " without MULTI");
         }
-        client.session().endTransaction();
         return transaction;
     }
 

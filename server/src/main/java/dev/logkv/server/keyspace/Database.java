@@ -84,6 +84,11 @@ public final class Database {
         return item.hasExpired() ? item.draft() : item;
     }
 
+    /** Brings a key's entry into memory, without copying it. */
+    public void load(byte[] name) {
+        bucket(Layout.KEYS).contains(entryKey(name));
+    }
+
     /**
      * Visits the live keys from a cursor on, as {@linkplain Item headers}. Keys with equal
      * positions are visited together. Expired keys are skipped, not deleted, so that a scan of any

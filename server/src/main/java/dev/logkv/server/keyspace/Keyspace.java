@@ -8,6 +8,8 @@ import dev.logkv.server.storage.Overlay;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +30,16 @@ public final class Keyspace {
     private static final byte[] LAST_ID_KEY = Text.bytes("last-id");
 
     private final Overlay overlay;
-    private final RandomGenerator random;
     private final int shards;
     private final List<Database> databases = new ArrayList<>();
     private final List<KeyEvent> events = new ArrayList<>();
     private @Nullable SipHash hash;
     private long now;
+
+    /** Null until a command with this seed makes its first random choice. */
+    private @Nullable RandomGenerator random;
+
+    private long seed;
 
     /** The partition of each database, cached for the round; null while a swap is pending. */
     private byte @Nullable [] partitions;
@@ -47,9 +53,10 @@ public final class Keyspace {
     /**
      * Creates the keyspace of a store that has the layout marker, or is about to get it.
      *
+     * @param random applies until {@link #seedRandom}; may be null if that comes first
      * @param shards the number of the cluster's shards, or 0 for a standalone server
      */
-    public Keyspace(Overlay overlay, RandomGenerator random, int shards) {
+    public Keyspace(Overlay overlay, @Nullable RandomGenerator random, int shards) {
         this.shards = shards;
         this.overlay = overlay;
         this.random = random;
@@ -70,7 +77,33 @@ public final class Keyspace {
     }
 
     public RandomGenerator random() {
+        if (random == null) {
+            random = new SplittableRandom(seed);
+        }
         return random;
+    }
+
+    /** Restarts the random source, so that a command makes the same choices in each attempt. */
+    public void seedRandom(long newSeed) {
+        seed = newSeed;
+        random = null;
+    }
+
+    /**
+     * Returns a factory of keyspaces like this one is now, on other overlays of the same store. Any
+     * thread may call the factory.
+     */
+    public Function<Overlay, Keyspace> fork() {
+        SipHash knownHash = hash;
+        byte[] knownPartitions = swapPending ? null : partitions;
+        long time = now;
+        return other -> {
+            var fork = new Keyspace(other, null, shards);
+            fork.hash = knownHash;
+            fork.partitions = knownPartitions;
+            fork.now = time;
+            return fork;
+        };
     }
 
     public Overlay overlay() {
@@ -144,6 +177,12 @@ public final class Keyspace {
 
     public long misses() {
         return misses;
+    }
+
+    /** Returns to earlier counts, because the lookups since then will be repeated. */
+    public void resetLookups(long earlierHits, long earlierMisses) {
+        hits = earlierHits;
+        misses = earlierMisses;
     }
 
     void lookedUp(Item item) {

@@ -63,6 +63,7 @@ final class BlockedClients {
     private final Lane lane;
     private final Keyspace keyspace;
     private final Pause pause;
+    private final Parking parking;
     private final ScheduledExecutorService loop;
     private final Map<Key, Waiters> byKey = new HashMap<>();
 
@@ -74,10 +75,16 @@ final class BlockedClients {
     /** The clients whose timeout has passed. They wait until a round replies. */
     private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
 
-    BlockedClients(Lane lane, Keyspace keyspace, Pause pause, ScheduledExecutorService loop) {
+    BlockedClients(
+            Lane lane,
+            Keyspace keyspace,
+            Pause pause,
+            Parking parking,
+            ScheduledExecutorService loop) {
         this.lane = lane;
         this.keyspace = keyspace;
         this.pause = pause;
+        this.parking = parking;
         this.loop = loop;
     }
 
@@ -195,7 +202,7 @@ final class BlockedClients {
         if (waiters.unchecked == null) {
             waiters.unchecked = new ArrayDeque<>(waiters.byCondition.keySet());
         }
-        Item item = null;
+        @Nullable Item[] item = {null};
         for (var unchecked = waiters.unchecked; !unchecked.isEmpty(); unchecked.remove()) {
             Wait.Condition condition = unchecked.element();
             LinkedHashSet<Client> clients = waiters.byCondition.get(condition);
@@ -203,10 +210,7 @@ final class BlockedClients {
                 continue;
             }
             try {
-                if (item == null) {
-                    item = keyspace.database(key.database()).peek(key.name());
-                }
-                if (item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence()) {
+                if (parking.testInline(() -> isMet(condition, key, item))) {
                     return clients.getFirst();
                 }
             } catch (RuntimeException _) {
@@ -214,6 +218,16 @@ final class BlockedClients {
             }
         }
         return null;
+    }
+
+    /** The conditions of a key share its lookup, which the array keeps. */
+    private boolean isMet(Wait.Condition condition, Key key, @Nullable Item[] lookup) {
+        Item item = lookup[0];
+        if (item == null) {
+            item = keyspace.database(key.database()).peek(key.name());
+            lookup[0] = item;
+        }
+        return item.exists() ? condition.isMetBy(item) : condition.isMetByAbsence();
     }
 
     private void expire(Client client) {

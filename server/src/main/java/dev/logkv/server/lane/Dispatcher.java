@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.connection.Client;
@@ -14,6 +15,7 @@ import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Answer;
 import dev.logkv.server.connection.Request.Refusal;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Slots;
@@ -27,6 +29,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,10 @@ final class Dispatcher {
     private final KeyEvents events;
     private final Acl acl;
     private final Pause pause;
+    private final Parking parking;
+    private final CommandTimer timer;
     private final Statistics statistics;
+    private final SplittableRandom seeds = new SplittableRandom();
 
     private boolean roundUsedData;
 
@@ -56,12 +62,16 @@ final class Dispatcher {
             KeyEvents events,
             Acl acl,
             Pause pause,
+            Parking parking,
+            CommandTimer timer,
             Statistics statistics) {
         this.lane = lane;
         this.savepoints = savepoints;
         this.events = events;
         this.acl = acl;
         this.pause = pause;
+        this.parking = parking;
+        this.timer = timer;
         this.statistics = statistics;
         keyspace = lane.keyspace();
         outbox = lane.outbox();
@@ -111,6 +121,7 @@ final class Dispatcher {
      * Runs work of the server's own like a command. A failure undoes it and is logged.
      *
      * @return whether it has succeeded
+     * @throws CacheMiss after undoing it
      */
     boolean runInternal(Runnable work) {
         if (!savepoints.runInternal(work)) {
@@ -128,7 +139,11 @@ final class Dispatcher {
         long accesses = keyspace.overlay().accesses();
         long hits = keyspace.hits();
         long misses = keyspace.misses();
-        var execution = new Execution(lane, savepoints, client, request);
+        Retry retry = request.retry();
+        long seed = retry == null ? seeds.nextLong() : retry.seed();
+        // A command that resumes must run before any other, which could take its element.
+        boolean mayPark = readyKey == null && Parking.mayPark(request);
+        var execution = new Execution(lane, savepoints, client, request, seed, mayPark);
         var call =
                 new Call(
                         request.command(),
@@ -139,8 +154,13 @@ final class Dispatcher {
                         readyKey);
         Wait wait = null;
         boolean wrote = false;
+        long startNanos = timer.nanos();
         try {
-            savepoints.invoke(execution, call);
+            CacheMiss miss = savepoints.invoke(execution, call);
+            if (miss != null) {
+                parking.park(lane, execution, miss, timer.restart() - startNanos);
+                return;
+            }
             wait = call.requestedWait();
             wrote = execution.hasWritten();
         } catch (CommandException e) {
@@ -166,7 +186,7 @@ final class Dispatcher {
             block(client, request, wait);
         } else if (gather != null) {
             outbox.endPart(client, gather, from);
-            client.input().hold(new Pending(request, null));
+            client.input().hold(new Pending(request.withoutRetry(), null));
         } else {
             outbox.end(client, request.command(), from);
         }
@@ -184,7 +204,7 @@ final class Dispatcher {
     }
 
     private void block(Client client, Run request, Wait wait) {
-        lane.blocked().block(client, request.with(wait.request()), wait);
+        lane.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
         if (wait.request() != request.arguments()) {
             // Its arguments were resolved from data that may never be committed.
             ClientState begun = client.state();

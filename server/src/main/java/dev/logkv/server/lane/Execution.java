@@ -15,6 +15,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ public final class Execution implements ClientCaller {
     private final Savepoints savepoints;
     private final Client client;
     private final Run request;
+    private final long seed;
 
     /** Where the innermost running command comes from. */
     private Acl.Origin origin = Acl.Origin.REQUEST;
@@ -40,8 +42,22 @@ public final class Execution implements ClientCaller {
 
     private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
     private boolean hasWritten;
+    private boolean mayPark;
+    private int commandCount;
 
-    Execution(Lane lane, Savepoints savepoints, Client client, Run request) {
+    /** The innermost command that has missed the cache, if the request is to park. */
+    private @Nullable Step missed;
+
+    /** The seed is that of all random choices of the request. */
+    Execution(
+            Lane lane,
+            Savepoints savepoints,
+            Client client,
+            Run request,
+            long seed,
+            boolean mayPark) {
+        this.seed = seed;
+        this.mayPark = mayPark;
         this.lane = lane;
         this.savepoints = savepoints;
         this.client = client;
@@ -77,6 +93,7 @@ public final class Execution implements ClientCaller {
      * becomes its reply. A blocking command does not wait.
      *
      * @throws CommandException if the error must undo the outer command too
+     * @throws dev.logkv.CacheMiss if the request is to park; the caller must let it pass
      */
     public void runNested(
             Command command, byte[][] arguments, ReplyBuffer reply, Acl.Origin inner) {
@@ -121,6 +138,11 @@ public final class Execution implements ClientCaller {
         undoLog.add(action);
     }
 
+    /** Changes statistics or a log, unless the request parks and runs the command again. */
+    public void record(Runnable change) {
+        savepoints.record(change);
+    }
+
     /** Makes the client watch a key of this lane; see {@link WatchedKeys#add}. */
     public void watch(Key key, boolean exists, long deadline) {
         lane.watches().add(client.session().watched(), key, exists, deadline);
@@ -136,6 +158,50 @@ public final class Execution implements ClientCaller {
 
     @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply() {
         return laterReply;
+    }
+
+    Run request() {
+        return request;
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    /** Returns the seed of the next command, which is the same in each attempt. */
+    long nextSeed() {
+        return seed + commandCount++;
+    }
+
+    boolean isNested() {
+        return origin != Acl.Origin.REQUEST;
+    }
+
+    boolean mayPark() {
+        return mayPark;
+    }
+
+    void forbidParking() {
+        mayPark = false;
+    }
+
+    /** Notes a command that has missed, before those that enclose it are undone too. */
+    void noteMiss(Call call, long commandSeed) {
+        if (missed == null) {
+            missed =
+                    new Step(
+                            call.command(),
+                            call.request(),
+                            client.session().user(),
+                            database(),
+                            nextScanSlot(),
+                            isInScript(),
+                            commandSeed);
+        }
+    }
+
+    Step missed() {
+        return Objects.requireNonNull(missed);
     }
 
     void markWritten() {
@@ -158,7 +224,7 @@ public final class Execution implements ClientCaller {
     }
 
     private void refuseIfNested() {
-        if (origin != Acl.Origin.REQUEST) {
+        if (isNested()) {
             throw CommandException.notInTransaction();
         }
     }

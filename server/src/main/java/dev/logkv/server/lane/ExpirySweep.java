@@ -1,15 +1,22 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheMiss;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.storage.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Deletes expired keys that no command touches. It runs in a round of its own, so its failure never
  * affects a client, and alternates with the clients' rounds while it has a backlog. It skips what
  * it cannot read or delete, and tries that again every minute.
+ *
+ * <p>It passes over the keys that miss the cache, has their deletions rehearsed, and continues when
+ * those have ended.
  */
 final class ExpirySweep {
 
@@ -18,6 +25,14 @@ final class ExpirySweep {
     /** Twice the keys that the commands of one round can give a deadline, so that it catches up. */
     private static final int KEYS_MAX = 2048;
 
+    /** A run ends after this many misses, which leaves most loaders to the clients. */
+    private static final int MISSES_MAX = Loaders.THREADS_MAX / 2;
+
+    /** After this many runs in a row that only missed, the next one waits for the disk itself. */
+    private static final int FUTILE_RUNS_MAX = 4;
+
+    private final Lane lane;
+    private final Parking parking;
     private final Keyspace keyspace;
     private final Dispatcher dispatcher;
     private final Failures failures;
@@ -33,16 +48,49 @@ final class ExpirySweep {
     private long nameBytes;
     private boolean interrupted;
 
-    ExpirySweep(Keyspace keyspace, Dispatcher dispatcher, Failures failures, long bytesMax) {
-        this.keyspace = keyspace;
+    /** The reads for what the current run has missed. */
+    private final List<Runnable> reads = new ArrayList<>();
+
+    private boolean isLoading;
+    private int futileRuns;
+
+    ExpirySweep(
+            Lane lane, Dispatcher dispatcher, Parking parking, Failures failures, long bytesMax) {
+        this.lane = lane;
+        this.parking = parking;
+        keyspace = lane.keyspace();
         this.dispatcher = dispatcher;
         this.failures = failures;
         this.bytesMax = bytesMax;
         Arrays.fill(skipped, Bytes.EMPTY);
     }
 
-    /** Deletes a bounded number of keys. Returns whether more are due. */
+    /** Deletes a bounded number of keys. Returns whether it should run again at once. */
     boolean run() {
+        if (isLoading) {
+            return false;
+        }
+        reads.clear();
+        if (futileRuns < FUTILE_RUNS_MAX) {
+            sweepAll();
+        } else {
+            parking.readInline(this::sweepAll);
+        }
+        futileRuns = reads.isEmpty() || keyspace.overlay().bytes() > 0 ? 0 : futileRuns + 1;
+        if (reads.isEmpty()) {
+            return interrupted;
+        }
+        parking.loaders().add(new Loaders.Load(List.copyOf(reads), this::endLoad));
+        isLoading = true;
+        return false;
+    }
+
+    private void endLoad() {
+        isLoading = false;
+        lane.scheduleSweep();
+    }
+
+    private void sweepAll() {
         if (!interrupted && Math.abs(keyspace.now() - retriedMillis) >= RETRY_MILLIS) {
             retriedMillis = keyspace.now();
             Arrays.fill(skipped, Bytes.EMPTY);
@@ -55,13 +103,16 @@ final class ExpirySweep {
             nextDatabase = (nextDatabase + 1) % keyspace.databaseCount();
         }
         previousRunMillis = keyspace.now();
-        return interrupted;
     }
 
     private void sweep(Database database) {
         int index = database.index();
         try {
             database.visitDue(skipped[index], due -> expire(database, due));
+        } catch (CacheMiss miss) {
+            byte[] after = skipped[index];
+            int[] left = {KEYS_MAX};
+            rehearse(miss, own -> own.database(index).visitDue(after, _ -> --left[0] > 0));
         } catch (RuntimeException e) {
             failures.ofCommand(e);
             // The index itself is unreadable, up to an unknown position.
@@ -71,10 +122,27 @@ final class ExpirySweep {
 
     /** The names count too: the events retain them, and a long one is not part of the writes. */
     private boolean expire(Database database, byte[] due) {
-        interrupted = visited++ >= KEYS_MAX || keyspace.overlay().bytes() + nameBytes >= bytesMax;
-        if (!interrupted && !dispatcher.runInternal(() -> nameBytes += database.expire(due))) {
-            skipped[database.index()] = due;
+        interrupted =
+                visited++ >= KEYS_MAX
+                        || reads.size() >= MISSES_MAX
+                        || keyspace.overlay().bytes() + nameBytes >= bytesMax;
+        if (interrupted) {
+            return false;
         }
-        return !interrupted;
+        int index = database.index();
+        try {
+            // Skipping the entry would also skip those before it that have missed.
+            if (!dispatcher.runInternal(() -> nameBytes += database.expire(due))
+                    && reads.isEmpty()) {
+                skipped[index] = due;
+            }
+        } catch (CacheMiss miss) {
+            rehearse(miss, own -> own.database(index).expire(due));
+        }
+        return true;
+    }
+
+    private void rehearse(CacheMiss miss, Consumer<Keyspace> work) {
+        reads.add(lane.rehearsals().after(miss, work));
     }
 }

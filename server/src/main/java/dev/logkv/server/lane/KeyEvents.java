@@ -20,6 +20,7 @@ record KeyEvents(
         BlockedClients blocked,
         Publisher publisher,
         Tracking tracking,
+        Parking parking,
         Statistics statistics,
         Failures failures) {
 
@@ -57,7 +58,9 @@ record KeyEvents(
     /** Returns whether a key exists, without changing anything. An unreadable one does not. */
     private boolean exists(Key key) {
         try {
-            return keyspace.database(key.database()).peek(key.name()).exists();
+            // The command has ended, so it can no longer be undone and parked.
+            return parking.testInline(
+                    () -> keyspace.database(key.database()).peek(key.name()).exists());
         } catch (RuntimeException e) {
             failures.ofCommand(e);
             return false;

@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheOnly;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
@@ -50,11 +51,13 @@ public final class Lane implements Owner {
     private final Tracking tracking;
     private final Pause pause;
     private final CommitMemory memory;
+    private final Loaders loaders;
     private final Backend backend;
     private final Lane home;
     private final Consumer<Lane> onIdle;
 
     private final Keyspace keyspace;
+    private final Rehearsals rehearsals;
     private final Outbox outbox;
     private final Watches watches = new Watches();
     private final BlockedClients blocked;
@@ -86,6 +89,7 @@ public final class Lane implements Owner {
             Node node,
             Backend backend,
             CommitMemory memory,
+            Parking parking,
             @Nullable Lane home,
             Consumer<Lane> onIdle) {
         this.backend = backend;
@@ -99,6 +103,7 @@ public final class Lane implements Owner {
         clients = node.clients();
         tracking = node.tracking();
         pause = node.pause();
+        loaders = parking.loaders();
 
         // A command may start in an almost full round, and the two must fit into one commit.
         int commandBytesMax = node.limits().commandBytesMax();
@@ -109,13 +114,14 @@ public final class Lane implements Owner {
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
+        rehearsals = parking.rehearsalsOf(keyspace, backend);
         int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
         var replies = new ReplyBuffer(commandBytesMax, bufferBytes);
         outbox = new Outbox(this, clients, statistics, replies, home == null);
 
-        blocked = new BlockedClients(this, keyspace, pause, loop);
+        blocked = new BlockedClients(this, keyspace, pause, parking, loop);
         publisher = new Publisher(node.pubSub(), cluster, outbox, home);
-        timer = new CommandTimer(statistics, node.slowLog());
+        timer = new CommandTimer();
         roundTimer = new RoundTimer(statistics);
         var events =
                 new KeyEvents(
@@ -125,6 +131,7 @@ public final class Lane implements Owner {
                         blocked,
                         publisher,
                         tracking,
+                        parking,
                         statistics,
                         failures);
         var savepoints =
@@ -135,9 +142,13 @@ public final class Lane implements Owner {
                         node.acl(),
                         tracking,
                         timer,
+                        new Tally(statistics, node.slowLog()),
+                        parking,
                         statistics,
                         failures);
-        dispatcher = new Dispatcher(this, savepoints, events, node.acl(), pause, statistics);
+        dispatcher =
+                new Dispatcher(
+                        this, savepoints, events, node.acl(), pause, parking, timer, statistics);
         turns =
                 new Turns(
                         this,
@@ -148,7 +159,7 @@ public final class Lane implements Owner {
                         roundTimer,
                         node.limits().roundNanosMax(),
                         roundBytesMax);
-        sweep = new ExpirySweep(keyspace, dispatcher, failures, roundBytesMax);
+        sweep = new ExpirySweep(this, dispatcher, parking, failures, roundBytesMax);
     }
 
     /**
@@ -246,6 +257,10 @@ public final class Lane implements Owner {
         return keyspace;
     }
 
+    Rehearsals rehearsals() {
+        return rehearsals;
+    }
+
     Outbox outbox() {
         return outbox;
     }
@@ -280,11 +295,7 @@ public final class Lane implements Owner {
         lastRoundSwept = sweepDue && !lastRoundSwept && !turns.isStopped();
         try {
             beginRound(clock.read(startNanos));
-            if (lastRoundSwept) {
-                sweepDue = !pause.isActive() && !isFollower() && sweep.run();
-            } else if (turns.run(startNanos)) {
-                statistics.add(Counter.TOTAL_ROUNDS, 1);
-            }
+            CacheOnly.run(() -> runCommands(startNanos));
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
         } finally {
@@ -292,8 +303,21 @@ public final class Lane implements Owner {
         }
     }
 
+    private void runCommands(long startNanos) {
+        try {
+            if (lastRoundSwept) {
+                sweepDue = !pause.isActive() && !isFollower() && sweep.run();
+            } else if (turns.run(startNanos)) {
+                statistics.add(Counter.TOTAL_ROUNDS, 1);
+            }
+        } finally {
+            loaders.flush();
+        }
+    }
+
     private void beginRound(long clockMillis) {
         dispatcher.beginRound();
+        pause.stallIfNeeded(backend.committer());
         keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
         dispatcher.updateExpiry();
         if (isFollower()) {

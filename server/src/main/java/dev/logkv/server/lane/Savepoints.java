@@ -1,8 +1,11 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
@@ -15,10 +18,16 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Overlay;
 import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handlers of one lane, each in a savepoint. If a handler throws, this undoes its writes,
  * its events and its changes to the server's own state. The caller undoes its partial reply.
+ *
+ * <p>A command that misses the cache is undone in the same way, and is not counted. If its request
+ * may park, the miss is passed on. Otherwise the command runs again at once, and waits for the
+ * disk.
  */
 final class Savepoints {
     private final Keyspace keyspace;
@@ -27,6 +36,9 @@ final class Savepoints {
     private final Acl acl;
     private final Tracking tracking;
     private final CommandTimer timer;
+    private final Tally tally;
+    private final Executor recorder = this::record;
+    private final Parking parking;
     private final Statistics statistics;
     private final Failures failures;
 
@@ -37,6 +49,8 @@ final class Savepoints {
             Acl acl,
             Tracking tracking,
             CommandTimer timer,
+            Tally tally,
+            Parking parking,
             Statistics statistics,
             Failures failures) {
         this.keyspace = keyspace;
@@ -45,42 +59,38 @@ final class Savepoints {
         this.acl = acl;
         this.tracking = tracking;
         this.timer = timer;
+        this.tally = tally;
+        this.parking = parking;
         this.statistics = statistics;
         this.failures = failures;
     }
 
     /**
-     * Runs a handler.
+     * Runs a handler. Returns null, or the miss for which it was undone and its request must park.
      *
      * @throws CommandException for any failure, which has been undone
      */
-    void invoke(Execution execution, Call call) {
-        Command command = call.command();
-        Overlay overlay = keyspace.overlay();
-        List<KeyEvent> events = keyspace.events();
-        int eventCount = events.size();
-        int undoCount = execution.undoCount();
-        long writes = overlay.writes();
-        long startNanos = timer.nanos();
-        overlay.begin();
-        keyspace.countLookups(command.has(Flag.READONLY));
-        try {
-            command.run(call);
-            tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
-            if (overlay.writes() != writes) {
-                afterWrites(execution, command, overlay);
+    @Nullable CacheMiss invoke(Execution execution, Call call) {
+        long seed = execution.nextSeed();
+        if (!call.command().isRepeatable()) {
+            forbidParking(execution);
+            if (call.command().scope() == Scope.NODE) {
+                // It may call into a store or the cluster, where nothing expects a miss.
+                CacheOnly.suspend(() -> attempt(execution, call, seed));
+                return null;
             }
-            overlay.release();
-        } catch (RuntimeException | Error e) {
-            overlay.rollBack();
-            events.subList(eventCount, events.size()).clear();
-            execution.undoTo(undoCount);
-            statistics.add(command, CommandCounter.FAILED_CALLS, 1);
-            throw failures.ofCommand(e);
-        } finally {
-            keyspace.countLookups(false);
-            timer.record(call, startNanos);
         }
+        CacheMiss miss = attempt(execution, call, seed);
+        if (miss == null) {
+            return null;
+        }
+        if (execution.mayPark()) {
+            execution.noteMiss(call, seed);
+            tally.discard();
+            return miss;
+        }
+        parking.readInline(() -> attempt(execution, call, seed));
+        return null;
     }
 
     /** Implements {@link Execution#runNested}. */
@@ -94,20 +104,36 @@ final class Savepoints {
         if (origin == Acl.Origin.SCRIPT) {
             timer.restart(); // the interpreter's time is not this command's
         }
+        CacheMiss miss = null;
         try {
-            acl.authorize(execution.client(), command, request, origin);
-            invoke(execution, new Call(command, request, execution, keyspace, reply, null));
+            acl.authorize(execution.client(), command, request, origin, recorder);
+            miss = invoke(execution, new Call(command, request, execution, keyspace, reply, null));
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
                 throw e;
             }
             reply.truncate(from);
             reply.error(e.reply());
-            statistics.addError(e.reply());
+            tally.hold(() -> statistics.addError(e.reply()));
+        }
+        if (miss != null) {
+            throw miss;
+        }
+        if (!execution.mayPark() || tally.isFull()) {
+            forbidParking(execution);
         }
     }
 
-    /** Runs work that is no command, and returns whether it has succeeded. A failure is logged. */
+    /** Implements {@link Execution#record}. */
+    void record(Runnable record) {
+        tally.hold(record);
+    }
+
+    /**
+     * Runs work that is no command, and returns whether it has succeeded. A failure is logged.
+     *
+     * @throws CacheMiss after undoing the work
+     */
     boolean runInternal(Runnable work) {
         Overlay overlay = keyspace.overlay();
         overlay.begin();
@@ -118,9 +144,67 @@ final class Savepoints {
         } catch (RuntimeException | Error e) {
             overlay.rollBack();
             keyspace.events().clear();
+            if (e instanceof CacheMiss miss) {
+                throw miss;
+            }
             failures.ofCommand(e);
             return false;
         }
+    }
+
+    /** The miss is returned, because each frame that an exception passes is expensive. */
+    private @Nullable CacheMiss attempt(Execution execution, Call call, long seed) {
+        Command command = call.command();
+        Overlay overlay = keyspace.overlay();
+        List<KeyEvent> events = keyspace.events();
+        int eventCount = events.size();
+        int undoCount = execution.undoCount();
+        int from = call.reply().position();
+        long hits = keyspace.hits();
+        long misses = keyspace.misses();
+        long writes = overlay.writes();
+        long startNanos = timer.nanos();
+        overlay.begin();
+        keyspace.seedRandom(seed);
+        keyspace.countLookups(command.has(Flag.READONLY));
+        try {
+            command.run(call);
+            tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
+            if (overlay.writes() != writes) {
+                afterWrites(execution, command, overlay);
+            }
+            overlay.release();
+        } catch (RuntimeException | Error e) {
+            keyspace.countLookups(false);
+            overlay.rollBack();
+            events.subList(eventCount, events.size()).clear();
+            execution.undoTo(undoCount);
+            if (e instanceof CacheMiss miss) {
+                call.reply().truncate(from);
+                keyspace.resetLookups(hits, misses);
+                return miss;
+            }
+            tally.hold(() -> statistics.add(command, CommandCounter.FAILED_CALLS, 1));
+            count(execution, call, startNanos);
+            throw failures.ofCommand(e);
+        }
+        keyspace.countLookups(false);
+        count(execution, call, startNanos);
+        return null;
+    }
+
+    private void count(Execution execution, Call call, long startNanos) {
+        long elapsedNanos = timer.restart() - startNanos;
+        if (execution.isNested()) {
+            tally.hold(call, elapsedNanos);
+        } else {
+            tally.record(call, elapsedNanos);
+        }
+    }
+
+    private void forbidParking(Execution execution) {
+        execution.forbidParking();
+        tally.release();
     }
 
     private void afterWrites(Execution execution, Command command, Overlay overlay) {

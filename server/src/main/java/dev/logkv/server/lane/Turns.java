@@ -167,6 +167,10 @@ final class Turns {
                     && client.isRunning()
                     && !client.input().hasPending()
                     && hasRoom());
+            if (client.isWaiting() && !client.isBlocked()) {
+                client.keepQueuedTime(queuedNanos);
+                earlierCommands += client.isParked() ? 1 : 0; // its retry counts instead
+            }
             roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
         } finally {
             endTurn(client, mayHaveMore);

@@ -32,14 +32,20 @@ public final class Statistics {
         EVICTED_CLIENTS,
         /** Rounds that ran at least one command. */
         TOTAL_ROUNDS,
-        FAILED_COMMITS
+        FAILED_COMMITS,
+        /** Times that a request has waited for the disk while other clients were served. */
+        TOTAL_PARKS,
+        /** Commands and sweeps that have waited for the disk on the event loop, delaying all. */
+        TOTAL_INLINE_READS
     }
 
     /** A current value. Its name in lower case is its field in {@code INFO}. */
     public enum Gauge {
         CONNECTED_CLIENTS,
         /** Clients that wait for a key, or for the end of a pause. */
-        BLOCKED_CLIENTS
+        BLOCKED_CLIENTS,
+        /** Clients whose request waits for a disk read, or for the end of a write stall. */
+        PARKED_CLIENTS
     }
 
     /** A count that is kept for each command. */

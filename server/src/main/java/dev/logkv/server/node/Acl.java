@@ -75,11 +75,12 @@ public final class Acl {
         if (user == null) {
             // An unknown name may be a password in the wrong place.
             User known = users.find(name);
-            record(
-                    client,
-                    new Denial(Denial.Reason.AUTH, call.keyword(0), 0),
-                    Origin.REQUEST,
-                    known == null ? "(unknown)" : known.name());
+            recordOf(
+                            client,
+                            new Denial(Denial.Reason.AUTH, call.keyword(0), 0),
+                            Origin.REQUEST,
+                            known == null ? "(unknown)" : known.name())
+                    .run();
             throw new CommandException(
                     "WRONGPASS invalid username-password pair or user is disabled.");
         }
@@ -90,6 +91,12 @@ public final class Acl {
 
     /** Fails unless a client may run a request, whose arity has been checked. */
     public void authorize(Client client, Command command, byte[][] request, Origin origin) {
+        authorize(client, command, request, origin, Runnable::run);
+    }
+
+    /** The same, with a recorder that decides when and whether a denial enters the log. */
+    public void authorize(
+            Client client, Command command, byte[][] request, Origin origin, Executor recorder) {
         User user = client.session().user();
         if (user == null) {
             if (!command.has(Flag.NO_AUTH)) {
@@ -99,7 +106,7 @@ public final class Acl {
         }
         Denial denial = user.check(command, request);
         if (denial != null) {
-            record(client, denial, origin, user.name());
+            recorder.execute(recordOf(client, denial, origin, user.name()));
             throw new CommandException(
                     switch (origin) {
                         case REQUEST -> denial.reply();
@@ -153,7 +160,7 @@ public final class Acl {
                         .allMatch(pattern -> user.maySubscribe(pattern, true));
     }
 
-    private void record(Client client, Denial denial, Origin origin, String user) {
+    private Runnable recordOf(Client client, Denial denial, Origin origin, String user) {
         String context =
                 switch (origin) {
                     case REQUEST -> client.session().transaction() == null ? "toplevel" : "multi";
@@ -161,9 +168,8 @@ public final class Acl {
                     case SCRIPT -> "lua";
                 };
         long now = clock.read(System.nanoTime());
-        log.add(
-                new DenialLog.Event(denial.reason(), context, denial.object(), user),
-                now,
-                ClientDescription.of(client, pubSub, now));
+        var event = new DenialLog.Event(denial.reason(), context, denial.object(), user);
+        String description = DenialLog.abbreviate(ClientDescription.of(client, pubSub, now));
+        return () -> log.add(event, now, description);
     }
 }

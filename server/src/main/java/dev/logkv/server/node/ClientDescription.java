@@ -53,7 +53,7 @@ public final class ClientDescription {
         String flags =
                 (session.isSubscribed() ? "P" : "")
                         + (session.transaction() != null ? "x" : "")
-                        + (client.isWaiting() ? "b" : "")
+                        + (client.isBlocked() ? "b" : "")
                         + (tracker != null ? "t" : "")
                         + (tracker != null && tracker.isRedirectBroken() ? "R" : "")
                         + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")

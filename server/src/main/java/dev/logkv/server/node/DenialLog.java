@@ -36,16 +36,18 @@ public final class DenialLog {
         entries.clear();
     }
 
+    /** Returns as much of a client's description as an entry keeps. */
+    static String abbreviate(String client) {
+        return client.substring(0, Math.min(client.length(), CLIENT_CHARS_MAX));
+    }
+
     void add(Event event, long now, String client) {
         Entry earlier = entries.remove(event);
         boolean repeats = earlier != null && now - earlier.millis() <= REPETITION_MILLIS_MAX;
         entries.put(
                 event,
                 new Entry(
-                        event,
-                        earlier != null && repeats ? earlier.count() + 1 : 1,
-                        now,
-                        client.substring(0, Math.min(client.length(), CLIENT_CHARS_MAX))));
+                        event, earlier != null && repeats ? earlier.count() + 1 : 1, now, client));
         if (entries.size() > ENTRIES_MAX) {
             entries.pollFirstEntry();
         }

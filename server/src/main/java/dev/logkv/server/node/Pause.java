@@ -8,6 +8,7 @@ import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.spi.Committer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,12 +16,16 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code CLIENT PAUSE}: holds back all requests, or those that write or publish. During a pause the
  * server changes no data by itself either: lanes hide expired keys instead of deleting them, and
  * serve no blocked clients.
+ *
+ * <p>A write stall of the store is a pause too, of the requests that write. A commit would wait for
+ * it on the event loop, and so delay the reads.
  */
 public final class Pause {
     private final ScheduledExecutorService loop;
@@ -33,6 +38,7 @@ public final class Pause {
     private @Nullable ScheduledFuture<?> timer;
 
     private boolean holdsAll;
+    private boolean isStalled;
 
     Pause(ScheduledExecutorService loop) {
         this.loop = loop;
@@ -56,6 +62,52 @@ public final class Pause {
     public void end() {
         cancelTimer();
         holdsAll = false;
+        release();
+    }
+
+    /** Holds the writers back for as long as a committer asks for that. */
+    public void stallIfNeeded(Committer committer) {
+        long millis = isStalled ? 0 : committer.writeDelayMillis();
+        if (millis > 0) {
+            isStalled = true;
+            var _ = loop.schedule(() -> checkStall(committer), millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    public boolean isActive() {
+        return timer != null || isStalled;
+    }
+
+    /** Holds a request back if it must wait for the end of the pause. Returns whether it must. */
+    public boolean hold(Client client, Run request) {
+        Reason reason;
+        if (timer != null && (holdsAll || runs(client, request, Pause::writesOrPublishes))) {
+            reason = Reason.PAUSE;
+        } else if (isStalled && runs(client, request, Command::mayWrite)) {
+            reason = Reason.STALL;
+            client.keepQueuedTime(System.nanoTime());
+        } else {
+            return false;
+        }
+        held.add(client);
+        client.input().hold(new Pending(request, null));
+        client.beginWait(new Waiting(reason, 0, () -> held.remove(client)));
+        return true;
+    }
+
+    private void checkStall(Committer committer) {
+        isStalled = false;
+        try {
+            stallIfNeeded(committer);
+        } finally {
+            if (!isStalled) {
+                release();
+            }
+        }
+    }
+
+    /** Admits the held requests again. A pause or a stall that continues holds them again. */
+    private void release() {
         for (Client client : List.copyOf(held)) {
             client.endWait();
             client.wake();
@@ -63,29 +115,15 @@ public final class Pause {
         endListeners.forEach(Runnable::run);
     }
 
-    public boolean isActive() {
-        return timer != null;
-    }
-
-    /** Holds a request back if it must wait for the end of the pause. Returns whether it must. */
-    public boolean hold(Client client, Run request) {
-        if (!isActive() || !(holdsAll || writes(client, request.command()))) {
-            return false;
-        }
-        held.add(client);
-        client.input().hold(new Pending(request, null));
-        client.beginWait(new Waiting(Reason.PAUSE, 0, () -> held.remove(client)));
-        return true;
-    }
-
-    private static boolean writes(Client client, Command command) {
+    /** Returns whether a request runs some kind of command, itself or in its transaction. */
+    private static boolean runs(Client client, Run request, Predicate<Command> kind) {
         Transaction transaction = client.session().transaction();
-        return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
-                ? transaction.queue().stream().anyMatch(queued -> writes(queued.command()))
-                : writes(command);
+        return (transaction != null && request.command().has(Flag.RUNS_TRANSACTION))
+                ? transaction.queue().stream().anyMatch(queued -> kind.test(queued.command()))
+                : kind.test(request.command());
     }
 
-    private static boolean writes(Command command) {
+    private static boolean writesOrPublishes(Command command) {
         return command.mayWrite() || command.has(Flag.PUBLISHES);
     }
 

@@ -72,26 +72,26 @@ public final class SlowLog {
         lengthMax = length;
     }
 
-    /** Records a command if it was slow. A transaction is represented by its commands. */
-    public void offer(Call call, long nanos) {
-        long micros = nanos / 1000;
-        if (micros >= thresholdMicros
+    /**
+     * Returns whether a command is to be recorded. A transaction is represented by its commands.
+     */
+    public boolean isSlow(Call call, long nanos) {
+        return nanos / 1000 >= thresholdMicros
                 && thresholdMicros >= 0
-                && !call.command().has(Flag.RUNS_TRANSACTION)) {
-            add(call, micros);
-        }
+                && !call.command().has(Flag.RUNS_TRANSACTION);
     }
 
-    private void add(Call call, long micros) {
+    /** Returns the action that records a command. It retains only what the entry has. */
+    public Runnable prepare(Call call, long nanos) {
         Client client = Client.of(call);
-        var entry =
-                new Entry(
-                        nextId++,
-                        call.now() / 1000,
-                        micros,
-                        abbreviate(call),
-                        client.transport().remoteAddress(),
-                        client.session().name());
+        long epochSeconds = call.now() / 1000;
+        byte[][] arguments = abbreviate(call);
+        String address = client.transport().remoteAddress();
+        byte[] name = client.session().name();
+        return () -> add(new Entry(nextId++, epochSeconds, nanos / 1000, arguments, address, name));
+    }
+
+    private void add(Entry entry) {
         entries.addFirst(entry);
         bytes += entry.heapBytes();
         while (entries.size() > lengthMax || bytes > bytesMax) {

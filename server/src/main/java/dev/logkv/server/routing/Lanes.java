@@ -1,9 +1,12 @@
 package dev.logkv.server.routing;
 
+import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.CommitMemory;
 import dev.logkv.server.lane.Lane;
+import dev.logkv.server.lane.Parking;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
@@ -31,6 +34,7 @@ public final class Lanes {
 
     private final Node node;
     private final CommitMemory memory;
+    private final Parking parking;
     private final Lane home;
     private final @Nullable Leaders leaders;
     private final Map<Integer, Shard> shards = new HashMap<>();
@@ -49,16 +53,24 @@ public final class Lanes {
      *
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
-    public Lanes(Node node, Backend homeBackend) {
+    public Lanes(Node node, CommandTable commands, Backend homeBackend) {
         this.node = node;
         Cluster cluster = node.cluster();
         leaders = cluster == null ? null : new Leaders(cluster, node.clock());
         memory = new CommitMemory(node.loop(), node.limits().commandBytesMax());
-        home = new Lane(node, homeBackend, memory, null, this::becameIdle);
+        parking =
+                new Parking(
+                        node.loop(),
+                        commands,
+                        node.statistics(),
+                        node.limits().commandBytesMax(),
+                        this::ofKey);
+        home = new Lane(node, homeBackend, memory, parking, null, this::becameIdle);
         home.checkLayout();
         all.add(home);
-        // Blocked clients whose keys became ready during the pause are served then.
-        node.pause().onEnd(() -> all.forEach(Lane::scheduleRound));
+        // Blocked clients whose keys became ready during the pause are served then. The sweep
+        // comes first, or frequent write stalls would starve it.
+        node.pause().onEnd(() -> all.forEach(Lane::scheduleSweep));
     }
 
     /** Commits the layout marker of a new keyspace, and starts the periodic work. */
@@ -88,6 +100,11 @@ public final class Lanes {
         return stopped;
     }
 
+    /** Waits for the disk reads in flight. Call it after the event loop has ended. */
+    public void close() {
+        parking.close();
+    }
+
     Lane home() {
         return home;
     }
@@ -108,7 +125,7 @@ public final class Lanes {
 
     void attach(Replica replica) {
         var backend = new ReplicaBackend(replica, Objects.requireNonNull(leaders), node.failures());
-        var lane = new Lane(node, backend, memory, home, this::becameIdle);
+        var lane = new Lane(node, backend, memory, parking, home, this::becameIdle);
         if (stopping) {
             lane.stop();
         }
@@ -132,6 +149,11 @@ public final class Lanes {
     void topologyChanged() {
         all.forEach(Lane::scheduleRound);
         Objects.requireNonNull(leaders).retry();
+    }
+
+    private @Nullable Lane ofKey(byte[] name) {
+        Cluster cluster = node.cluster();
+        return cluster == null ? home : ofShard(cluster.topology().shardOf(Slots.of(name)).index());
     }
 
     private void becameIdle(Lane lane) {

@@ -65,6 +65,11 @@ final class ScriptInvocation implements Interpreter.Invocation {
     }
 
     @Override
+    public long randomSeed() {
+        return call.keyspace().random().nextLong();
+    }
+
+    @Override
     public ByteBuffer call(byte[][] request, boolean resp3) {
         return answer(
                 resp3,

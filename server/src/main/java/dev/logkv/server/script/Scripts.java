@@ -1,8 +1,10 @@
 package dev.logkv.server.script;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.PubSub;
@@ -172,8 +174,14 @@ public final class Scripts {
     private void writeReply(Call call, byte[] reply) {
         call.reply().encoded(reply);
         if (reply[0] == '-') {
-            statistics.addError(Text.excerpt(reply).substring(1).stripTrailing());
-            statistics.add(call.command(), Statistics.CommandCounter.FAILED_CALLS, 1);
+            String error = Text.excerpt(reply).substring(1).stripTrailing();
+            Command command = call.command();
+            Execution.of(call)
+                    .record(
+                            () -> {
+                                statistics.addError(error);
+                                statistics.add(command, Statistics.CommandCounter.FAILED_CALLS, 1);
+                            });
         }
     }
 

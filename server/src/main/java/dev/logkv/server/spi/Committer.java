@@ -12,6 +12,11 @@ public interface Committer {
     /** Returns whether the disk has room for growing effects of this size. */
     boolean hasRoomFor(long bytes);
 
+    /** Returns for how long writes should be withheld because a commit would wait; usually 0. */
+    default long writeDelayMillis() {
+        return 0;
+    }
+
     /**
      * Applies the effects of a round atomically, after creating any missing buckets. This is called
      * for every round, also for one without changes, and never while a commit is in progress.

@@ -3,6 +3,7 @@ package dev.logkv.server.spi;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Compiles and runs the scripts of {@code EVAL}. It is used by one thread at a time, which has a
@@ -45,6 +46,11 @@ public interface Interpreter extends AutoCloseable {
 
         /** Returns whether the client expects the script's reply in RESP3. */
         boolean isResp3();
+
+        /** Returns the seed of {@code math.random}, which is the same if the run is repeated. */
+        default long randomSeed() {
+            return ThreadLocalRandom.current().nextLong();
+        }
 
         /**
          * Runs a command, and returns its encoded reply, which may be an error. The buffer has an

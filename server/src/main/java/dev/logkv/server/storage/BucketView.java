@@ -82,6 +82,7 @@ public final class BucketView {
         if (stored == null || deletedRange(key) != null) {
             return null;
         }
+        overlay.countRead();
         if (snapshot != null) {
             return snapshot.read(stored, key, liveAt == null ? Instant.MIN : liveAt, copier);
         }

@@ -45,6 +45,7 @@ public final class Overlay {
     private long workingBytes;
     private long retainedBytes;
     private long accesses;
+    private long readsLeft = Long.MAX_VALUE;
     private boolean grows;
 
     /** Creates an empty overlay whose commits take any size. */
@@ -69,6 +70,11 @@ public final class Overlay {
     /** Makes the current round read from a snapshot, because another thread changes the store. */
     public void isolateRound() {
         isolated = true;
+    }
+
+    /** Aborts the command that reads more than this many stored entries from now on. */
+    public void limitReads(long count) {
+        readsLeft = count;
     }
 
     /** Stops using the store, between two rounds. */
@@ -227,6 +233,12 @@ public final class Overlay {
         bytes += moreBytes;
         accesses++;
         return serial++;
+    }
+
+    void countRead() {
+        if (--readsLeft < 0) {
+            throw CommandException.abort("ERR the command reads too many entries");
+        }
     }
 
     void countAccess() {

@@ -157,6 +157,7 @@ public final class Scan implements AutoCloseable {
 
     private byte @Nullable [] peekStored() {
         while (storedKey == null && cursor != null) {
+            overlay.countRead();
             byte[] candidate = cursor.next();
             if (candidate == null) {
                 cursor.close();

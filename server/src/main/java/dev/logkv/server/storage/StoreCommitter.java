@@ -34,6 +34,15 @@ public final class StoreCommitter implements Committer {
     }
 
     @Override
+    public long writeDelayMillis() {
+        try {
+            return store.writeDelay().toMillis();
+        } catch (IllegalStateException _) {
+            return 0; // the store is closed, which the commands report
+        }
+    }
+
+    @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
         try {
             headroom.count(effects);
@@ -54,6 +63,7 @@ public final class StoreCommitter implements Committer {
         }
         store.write(
                 batch -> {
+                    batch.deferThrottling();
                     if (!effects.grows()) {
                         batch.useDeletionReserve();
                     }

@@ -37,7 +37,11 @@ final class StoredCursor {
     }
 
     MemorySegment value() {
-        return cursor.valueSegment();
+        byte[] key = current;
+        current = null; // as above
+        MemorySegment value = cursor.valueSegment();
+        current = key;
+        return value;
     }
 
     @Nullable Instant expiry() {

@@ -98,6 +98,34 @@ class StoreSlowDeviceTest {
     }
 
     @Test
+    void write_defersThrottling_isToldToWaitAndThenRefusedAtOnce() {
+        assertThat(db.writeDelay()).isZero();
+        boolean[] wasDelayed = {false};
+
+        assertThatThrownBy(
+                        () -> {
+                            for (; written < ENDLESS; written++) {
+                                while (db.writeDelay().isPositive()) {
+                                    wasDelayed[0] = true;
+                                    Thread.yield();
+                                }
+                                db.write(
+                                        b -> b.deferThrottling().put(key(written), value(written)));
+                            }
+                        })
+                .isInstanceOf(LogKVException.Io.class)
+                .hasMessageContaining("stallTimeout");
+
+        assertThat(wasDelayed[0]).isTrue();
+        assertThat(db.writeDelay()).as("after the timeout").isZero();
+        assertThat(db.stats().tree().pausedMicros()).isPositive();
+        device.permit(ENDLESS);
+        db.flush();
+        assertThat(db.latencies().stalls(Cause.MEMORY).count()).isPositive();
+        checkAll();
+    }
+
+    @Test
     void put_deviceIsSlow_isSlowedAndNothingIsLost() {
         int refused = 0;
         while (written < 40_000) {

@@ -1,0 +1,282 @@
+package dev.logkv.server.lane;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that wait for the disk in place of the event loop. They start on demand, and end when
+ * idle. They are platform threads, because a virtual one keeps its carrier during a file read.
+ *
+ * <p>Waking a thread costs about as much CPU time as a read, so both hand-offs are batched. The
+ * event loop passes all loads of a round at once, and wakes one loader. A loader wakes the next
+ * only if reads are left and none is being woken, so under load most reads are taken by a loader
+ * that has just finished one. In the other direction, only the first load to end wakes the loop.
+ *
+ * <p>Loads take turns read by read, so that a large one does not delay a small one. A loader
+ * survives an exhausted heap, since a load that never ended would leave its client waiting.
+ */
+final class Loaders {
+    /** The number of reads in flight, which saturates an SSD. */
+    static final int THREADS_MAX = 64;
+
+    private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** Reads that run in parallel, in any order. Their results and failures are discarded. */
+    static final class Load {
+        private final List<Runnable> reads;
+        private final Runnable onEnd;
+
+        // Guarded by the loaders' lock.
+        private int started;
+        private int running;
+
+        /** The next in the list of ended loads. */
+        private @Nullable Load next;
+
+        /** Whether it has ended or was cancelled. Confined to the event loop. */
+        private boolean isOver;
+
+        /**
+         * Creates a load.
+         *
+         * @param reads at least one
+         * @param onEnd runs on the event loop after the last read, unless the load is cancelled
+         */
+        Load(List<Runnable> reads, Runnable onEnd) {
+            this.reads = reads;
+            this.onEnd = onEnd;
+        }
+    }
+
+    private final Executor loop;
+    private final Runnable endLoads = this::endLoads;
+
+    /** The loads of the current round. Confined to the event loop. */
+    private final List<Load> unsent = new ArrayList<>();
+
+    // The lock guards the fields below it.
+    private final Object lock = new Object();
+    private final ArrayDeque<Load> queued = new ArrayDeque<>();
+    private final List<Loader> all = new ArrayList<>(THREADS_MAX);
+
+    /** The last to become idle is woken first, so that the others can end. */
+    private final ArrayDeque<Loader> idle = new ArrayDeque<>(THREADS_MAX);
+
+    // The loads that have ended and that the event loop has not taken yet, in order.
+    private @Nullable Load firstEnded;
+    private @Nullable Load lastEnded;
+
+    private boolean isWaking;
+    private boolean isClosed;
+
+    Loaders(Executor loop) {
+        this.loop = loop;
+    }
+
+    /** Adds a load, which starts at the next {@link #flush}. */
+    void add(Load load) {
+        unsent.add(load);
+    }
+
+    void flush() {
+        if (unsent.isEmpty()) {
+            return;
+        }
+        Loader first;
+        synchronized (lock) {
+            queued.addAll(unsent);
+            unsent.clear();
+            first = chooseLoader();
+        }
+        wake(first);
+    }
+
+    /** Starts no further read of a load. This has no effect once it has ended. */
+    void cancel(Load load) {
+        if (!load.isOver) {
+            load.isOver = true;
+            unsent.remove(load);
+            synchronized (lock) {
+                queued.remove(load);
+            }
+        }
+    }
+
+    /** Discards the queued reads, and waits for the running ones. Any thread may call this. */
+    void close() {
+        List<Loader> remaining;
+        synchronized (lock) {
+            isClosed = true;
+            queued.clear();
+            remaining = List.copyOf(all);
+        }
+        remaining.forEach(loader -> LockSupport.unpark(loader.thread));
+        remaining.forEach(loader -> loader.stopped.join());
+    }
+
+    /** Returns the loader to wake, or null if none is needed or left. The caller holds the lock. */
+    private @Nullable Loader chooseLoader() {
+        if (isWaking || isClosed || queued.isEmpty()) {
+            return null;
+        }
+        Loader loader = idle.isEmpty() && all.size() < THREADS_MAX ? start() : idle.pollLast();
+        if (loader != null) {
+            loader.isChosen = true;
+            isWaking = true;
+        }
+        return loader;
+    }
+
+    /** Without any loader, the loads end undone, and the event loop finally reads for itself. */
+    private @Nullable Loader start() {
+        try {
+            var loader = new Loader();
+            loader.thread.start();
+            all.add(loader);
+            return loader;
+        } catch (OutOfMemoryError _) {
+            while (all.isEmpty() && !queued.isEmpty()) {
+                if (addEnded(queued.remove())) {
+                    notifyLoop();
+                }
+            }
+            return null;
+        }
+    }
+
+    private static void wake(@Nullable Loader loader) {
+        if (loader != null) {
+            LockSupport.unpark(loader.thread);
+        }
+    }
+
+    /** Returns whether the event loop must be notified. The caller holds the lock. */
+    private boolean addEnded(Load load) {
+        Load previous = lastEnded;
+        lastEnded = load;
+        if (previous == null) {
+            firstEnded = load;
+        } else {
+            previous.next = load;
+        }
+        return previous == null;
+    }
+
+    private void notifyLoop() {
+        while (true) {
+            try {
+                loop.execute(endLoads);
+                return;
+            } catch (RejectedExecutionException _) {
+                return; // the server has stopped, so no client waits any more
+            } catch (OutOfMemoryError _) {
+                LockSupport.parkNanos(1_000_000);
+            }
+        }
+    }
+
+    private void endLoads() {
+        Load load;
+        synchronized (lock) {
+            load = firstEnded;
+            firstEnded = null;
+            lastEnded = null;
+        }
+        for (; load != null; load = load.next) {
+            if (!load.isOver) {
+                load.isOver = true;
+                load.onEnd.run();
+            }
+        }
+    }
+
+    private final class Loader implements Runnable {
+        private final Thread thread =
+                Thread.ofPlatform().name("logkv-loader").daemon().unstarted(this);
+        private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+        /** Whether it has been chosen to look for a read, and has not looked yet. */
+        private volatile boolean isChosen;
+
+        /** The load of its current read. */
+        private @Nullable Load load;
+
+        @Override
+        public void run() {
+            try {
+                do {
+                    for (Runnable read = next(); read != null; read = next()) {
+                        perform(read);
+                    }
+                } while (awaitChoice());
+            } finally {
+                stopped.complete(null);
+            }
+        }
+
+        /** Ends its current read, and takes the next. If there is none, it becomes idle. */
+        private @Nullable Runnable next() {
+            boolean isFirstToEnd = false;
+            Runnable read = null;
+            Loader helper;
+            synchronized (lock) {
+                if (load != null && --load.running == 0 && load.started == load.reads.size()) {
+                    isFirstToEnd = addEnded(load);
+                }
+                if (isChosen) {
+                    isChosen = false;
+                    isWaking = false;
+                }
+                load = queued.poll();
+                if (load == null) {
+                    idle.add(this);
+                } else {
+                    read = load.reads.get(load.started++);
+                    load.running++;
+                    if (load.started < load.reads.size()) {
+                        queued.add(load);
+                    }
+                }
+                helper = chooseLoader();
+            }
+            wake(helper);
+            if (isFirstToEnd) {
+                notifyLoop();
+            }
+            return read;
+        }
+
+        private static void perform(Runnable read) {
+            try {
+                read.run();
+            } catch (RuntimeException | Error _) {
+                // The request meets the same failure when it runs, and reports it.
+            }
+        }
+
+        /** Returns false if the thread is to end instead. */
+        private boolean awaitChoice() {
+            long deadline = System.nanoTime() + IDLE_NANOS_MAX;
+            while (!isChosen) {
+                long leftNanos = deadline - System.nanoTime();
+                synchronized (lock) {
+                    if (!isChosen && (isClosed || leftNanos <= 0)) {
+                        idle.remove(this);
+                        all.remove(this);
+                        return false;
+                    }
+                }
+                var _ = Thread.interrupted(); // a read of a closed store's mapping sets it
+                LockSupport.parkNanos(leftNanos);
+            }
+            return true;
+        }
+    }
+}

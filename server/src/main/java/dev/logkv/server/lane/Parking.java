@@ -1,0 +1,179 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets requests wait for the disk outside the event loop. All lanes share it. It decides whether a
+ * request may park and what is loaded for it; the package comment has the argument.
+ */
+public final class Parking {
+    /** A rehearsal loads all that a command reads, so it misses again only after an eviction. */
+    private static final int PARKS_MAX = 4;
+
+    /** A script or a transaction parks once for each command whose reads were not foreseen. */
+    private static final int NESTING_PARKS_MAX = 64;
+
+    /** A request whose undone attempts have taken this long would delay others less by reading. */
+    private static final long UNDONE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The estimated heap size of a read that has not started. */
+    private static final int READ_BYTES = 128;
+
+    /** More blocks would evict each other before the retry. */
+    private static final int READS_MAX = 4096;
+
+    /** For how many requests one that needed a second park makes rehearsals the first step. */
+    private static final int EAGER_REQUESTS = 64;
+
+    private final Loaders loaders;
+    private final Semaphore largeRehearsals = new Semaphore(Rehearsals.LARGE_MAX);
+    private final CommandTable commands;
+    private final Statistics statistics;
+    private final Function<byte[], @Nullable Lane> laneOfKey;
+    private final int commandBytesMax;
+    private final int readsMax;
+
+    private int eagerRequests;
+
+    /**
+     * Creates it, without any threads yet.
+     *
+     * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
+     */
+    public Parking(
+            Executor loop,
+            CommandTable commands,
+            Statistics statistics,
+            int commandBytesMax,
+            Function<byte[], @Nullable Lane> laneOfKey) {
+        this.commands = commands;
+        this.statistics = statistics;
+        this.commandBytesMax = commandBytesMax;
+        this.laneOfKey = laneOfKey;
+        loaders = new Loaders(loop);
+        readsMax = Math.min(commandBytesMax / 8 / READ_BYTES, READS_MAX);
+    }
+
+    /** Waits for the reads in flight, and ends the threads. Any thread may call this. */
+    public void close() {
+        loaders.close();
+    }
+
+    Loaders loaders() {
+        return loaders;
+    }
+
+    Rehearsals rehearsalsOf(Keyspace keyspace, Backend backend) {
+        return new Rehearsals(keyspace, backend, largeRehearsals, commandBytesMax);
+    }
+
+    /** Returns whether a request may be undone and parked if it misses. */
+    static boolean mayPark(Run request) {
+        Retry retry = request.retry();
+        return retry == null
+                || (retry.parks() < (nests(request) ? NESTING_PARKS_MAX : PARKS_MAX)
+                        && retry.undoneNanos() < UNDONE_NANOS_MAX
+                        && !retry.isGivenUp());
+    }
+
+    /**
+     * Makes a client wait until the data of its request is loaded. The request is then admitted
+     * again.
+     *
+     * @param execution the attempt, which has been undone
+     */
+    void park(Lane lane, Execution execution, CacheMiss miss, long attemptNanos) {
+        Client client = execution.client();
+        Run request = execution.request();
+        Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
+        var prefetch = new Prefetch(client, commands, laneOfKey, readsMax);
+        addMissed(prefetch, lane, execution.missed(), miss, retry, nests(request));
+        if (retry.parks() == 0 && request.command().has(Flag.RUNS_TRANSACTION)) {
+            prefetch.addTransaction();
+        } else if (retry.parks() == 0 && request.command().has(Flag.RUNS_SCRIPT)) {
+            prefetch.addCommand(request.command(), request.arguments());
+        }
+        prefetch.addPipeline();
+        retry.park(attemptNanos);
+        statistics.add(Counter.TOTAL_PARKS, 1);
+
+        var load =
+                new Loaders.Load(
+                        prefetch.reads(),
+                        () -> {
+                            client.endWait();
+                            client.wake();
+                        });
+        loaders.add(load);
+        client.input().hold(new Pending(request.with(retry), null));
+        long bytes = (long) prefetch.reads().size() * READ_BYTES;
+        client.beginWait(new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));
+    }
+
+    /** Runs what has missed and cannot park. Every client waits for its reads. */
+    void readInline(Runnable work) {
+        statistics.add(Counter.TOTAL_INLINE_READS, 1);
+        CacheOnly.suspend(work);
+    }
+
+    /** Evaluates a condition without side effects, and {@linkplain #readInline waits} if needed. */
+    boolean testInline(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (CacheMiss _) {
+            boolean[] result = {false};
+            readInline(() -> result[0] = condition.getAsBoolean());
+            return result[0];
+        }
+    }
+
+    /** The missing block alone is the cheapest guess, and is right for a short string. */
+    private void addMissed(
+            Prefetch prefetch, Lane lane, Step step, CacheMiss miss, Retry retry, boolean nested) {
+        List<byte[]> keys = step.keys();
+        boolean isFirst = retry.parks() == 0 && !nested;
+        boolean isPlain = step.isShallow() && keys.size() == 1 && !nested;
+        if (isPlain && retry.parks() == 1) {
+            eagerRequests = EAGER_REQUESTS; // as for values that are stored apart from their keys
+        }
+        boolean rehearses =
+                !isFirst || !step.isShallow() || keys.isEmpty() || (isPlain && isEager());
+        prefetch.add(
+                rehearses && step.isRehearsable()
+                        ? lane.rehearsals().after(miss, step, retry::giveUp)
+                        : miss::load);
+        if (keys.size() > 1) {
+            prefetch.addKeys(step.database(), keys);
+        }
+    }
+
+    private boolean isEager() {
+        boolean isEager = eagerRequests > 0;
+        eagerRequests -= isEager ? 1 : 0;
+        return isEager;
+    }
+
+    private static boolean nests(Run request) {
+        return request.command().has(Flag.RUNS_SCRIPT)
+                || request.command().has(Flag.RUNS_TRANSACTION);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheMiss;
+import dev.logkv.LogKV;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.storage.Overlay;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the reads that {@link Loaders} run for one lane. A rehearsal runs a handler on a private
+ * keyspace over a snapshot, and discards its writes, events and reply. What remains is the data
+ * that it has brought into memory.
+ *
+ * <p>Rehearsals run in parallel, so each gets a small part of one command's memory. If that is too
+ * little for a request that has missed, it waits for one of a few larger parts.
+ */
+final class Rehearsals {
+    /** The number of rehearsals that may have a large part at a time, in all lanes together. */
+    static final int LARGE_MAX = 2;
+
+    /** A rehearsal may read one entry for this much of its memory, which bounds its time. */
+    private static final int BYTES_PER_READ = 64;
+
+    private static final int SMALL_BYTES_MIN = 16 << 10;
+
+    private final Keyspace keyspace;
+    private final Backend backend;
+    private final Semaphore largeParts;
+    private final int smallBytes;
+    private final int largeBytes;
+
+    Rehearsals(Keyspace keyspace, Backend backend, Semaphore largeParts, int commandBytesMax) {
+        this.keyspace = keyspace;
+        this.backend = backend;
+        this.largeParts = largeParts;
+        smallBytes = Math.max(commandBytesMax / (2 * Loaders.THREADS_MAX), SMALL_BYTES_MIN);
+        largeBytes = Math.max(commandBytesMax / (2 * LARGE_MAX), smallBytes);
+    }
+
+    /** Returns a read of a key's entry, which needs no snapshot. */
+    Runnable lookUp(int database, byte[] name) {
+        LogKV store = backend.store();
+        Function<Overlay, Keyspace> fork = keyspace.fork();
+        return () ->
+                fork.apply(new Overlay(store, smallBytes, smallBytes))
+                        .database(database)
+                        .load(name);
+    }
+
+    /** Returns the rehearsal of a command that has not run yet, in a small part only. */
+    Runnable ahead(Step step) {
+        Rehearsal rehearsal = prepare((own, reply) -> run(step, own, reply));
+        return () -> rehearsal.fits(smallBytes);
+    }
+
+    /**
+     * Returns the rehearsal of a command that has missed. It loads that block first, which only
+     * uncommitted writes may have led to.
+     *
+     * @param onTooLarge runs if even a large part is too little
+     */
+    Runnable after(CacheMiss miss, Step step, Runnable onTooLarge) {
+        return after(miss, prepare((own, reply) -> run(step, own, reply)), onTooLarge);
+    }
+
+    /** Returns the same for the server's own work. */
+    Runnable after(CacheMiss miss, Consumer<Keyspace> work) {
+        return after(miss, prepare((own, _) -> work.accept(own)), () -> {});
+    }
+
+    private Runnable after(CacheMiss miss, Rehearsal rehearsal, Runnable onTooLarge) {
+        return () -> {
+            miss.load();
+            if (rehearsal.fits(smallBytes)) {
+                return;
+            }
+            largeParts.acquireUninterruptibly();
+            try {
+                if (!rehearsal.fits(largeBytes)) {
+                    onTooLarge.run();
+                }
+            } finally {
+                largeParts.release();
+            }
+        };
+    }
+
+    private Rehearsal prepare(BiConsumer<Keyspace, ReplyBuffer> work) {
+        return new Rehearsal(backend.store(), keyspace.fork(), work);
+    }
+
+    private static void run(Step step, Keyspace own, ReplyBuffer reply) {
+        own.seedRandom(step.seed());
+        step.command().run(new Call(step.command(), step.arguments(), step, own, reply, null));
+    }
+
+    private record Rehearsal(
+            @Nullable LogKV store,
+            Function<Overlay, Keyspace> fork,
+            BiConsumer<Keyspace, ReplyBuffer> work) {
+
+        /** Runs the work, and returns whether it has stayed within a limit. */
+        boolean fits(int bytesMax) {
+            var overlay = new Overlay(store, bytesMax, bytesMax);
+            overlay.isolateRound();
+            overlay.limitReads(bytesMax / BYTES_PER_READ);
+            overlay.begin();
+            try {
+                work.accept(fork.apply(overlay), new ReplyBuffer(bytesMax));
+                return true;
+            } catch (CommandException e) {
+                return !e.abortsTransaction();
+            } finally {
+                overlay.drain();
+            }
+        }
+    }
+}

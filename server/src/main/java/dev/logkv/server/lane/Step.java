@@ -1,0 +1,63 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Caller;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Scope;
+import dev.logkv.server.resp.CommandException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command of a client, with all that its handler may ask about that client. It is immutable, so
+ * that another thread can rehearse it.
+ *
+ * @param seed that of its random choices
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Step(
+        Command command,
+        byte[][] arguments,
+        @Nullable User user,
+        int database,
+        int nextScanSlot,
+        boolean isInScript,
+        long seed)
+        implements Caller {
+
+    /** Returns a command that has not begun, and whose seed is therefore unknown. */
+    static Step ahead(Command command, byte[][] arguments, User user, int database) {
+        return new Step(command, arguments, user, database, 0, false, 0);
+    }
+
+    /** Returns whether its handler uses nothing but its call, and can thus run on any thread. */
+    boolean isRehearsable() {
+        return command.scope() == Scope.KEY && !command.has(Flag.RUNS_SCRIPT);
+    }
+
+    /** Returns whether it usually reads only the entries of its {@link #keys}. */
+    boolean isShallow() {
+        return command.group() == Group.STRING || command.group() == Group.GENERIC;
+    }
+
+    /** Returns the Redis keys that it declares. */
+    List<byte[]> keys() {
+        try {
+            return command.redisKeys().keysOf(arguments);
+        } catch (CommandException _) {
+            return List.of(); // the handler rejects the request
+        }
+    }
+
+    @Override
+    public boolean mayReadAllKeys(Command asking, byte[][] request) {
+        return user != null && user.mayReadAllKeys(asking, request);
+    }
+
+    @Override
+    public boolean maySeeBucket(byte[] name) {
+        return user != null && user.maySeeBucket(name);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.node.SlowLog;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records commands in the statistics and the slow log. It holds the records of nested commands back
+ * while their request may still park, because the retry runs them again.
+ */
+final class Tally {
+    // A request that exceeds either limit no longer parks, which bounds the memory.
+    private static final int CALLS_MAX = 1 << 14;
+    private static final int OTHERS_MAX = 1 << 8;
+
+    private final Statistics statistics;
+    private final SlowLog slowLog;
+
+    // The calls that are held back, and the time of each.
+    private @Nullable Command[] commands = new Command[0];
+    private long[] nanos = new long[0];
+    private int calls;
+
+    private final List<Runnable> others = new ArrayList<>();
+
+    Tally(Statistics statistics, SlowLog slowLog) {
+        this.statistics = statistics;
+        this.slowLog = slowLog;
+    }
+
+    /** Records an execution now. A command that resumes after a wait has been counted already. */
+    void record(Call call, long elapsedNanos) {
+        release();
+        count(call.command(), call.isResumed() ? 0 : 1, elapsedNanos);
+        if (slowLog.isSlow(call, elapsedNanos)) {
+            slowLog.prepare(call, elapsedNanos).run();
+        }
+    }
+
+    /** Records a nested execution at the next {@link #release}. */
+    void hold(Call call, long elapsedNanos) {
+        if (calls == nanos.length) {
+            commands = Arrays.copyOf(commands, 2 * calls + 1);
+            nanos = Arrays.copyOf(nanos, 2 * calls + 1);
+        }
+        commands[calls] = call.command();
+        nanos[calls++] = elapsedNanos;
+        if (slowLog.isSlow(call, elapsedNanos)) {
+            others.add(slowLog.prepare(call, elapsedNanos));
+        }
+    }
+
+    /** Makes any other record at the next {@link #release}. */
+    void hold(Runnable record) {
+        others.add(record);
+    }
+
+    boolean isFull() {
+        return calls >= CALLS_MAX || others.size() >= OTHERS_MAX;
+    }
+
+    /** Makes the records that are held back. */
+    void release() {
+        if (calls == 0 && others.isEmpty()) {
+            return;
+        }
+        try {
+            for (int i = 0; i < calls; i++) {
+                count(Objects.requireNonNull(commands[i]), 1, nanos[i]);
+            }
+            others.forEach(Runnable::run);
+        } finally {
+            discard();
+        }
+    }
+
+    void discard() {
+        calls = 0;
+        others.clear();
+    }
+
+    private void count(Command command, int count, long elapsedNanos) {
+        statistics.add(Counter.TOTAL_COMMANDS_PROCESSED, count);
+        statistics.add(command, CommandCounter.CALLS, count);
+        statistics.add(command, CommandCounter.NANOS, elapsedNanos);
+    }
+}
