@@ -1,6 +1,5 @@
 package dev.logkv.lua;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -113,13 +112,12 @@ final class RedisLibrary {
         for (int i = 1; i <= request.length; i++) {
             Type type = lua.type(i);
             if (type == Type.STRING) {
-                MemorySegment argument = lua.toSegment(i);
-                totalBytes += argument.byteSize();
+                totalBytes += lua.length(i);
                 if (totalBytes > limits.transferBytes()) {
                     throw Guard.exceeded(
                             "limit of " + limits.transferBytes() + " bytes for a command");
                 }
-                request[i - 1] = argument.toArray(JAVA_BYTE);
+                request[i - 1] = lua.toBytes(i);
             } else if (type == Type.NUMBER) {
                 request[i - 1] =
                         Numbers.toText(lua.toNumber(i), Numbers.EXACT_DIGITS).getBytes(ISO_8859_1);

@@ -125,8 +125,16 @@ final class Stack {
         return Native.MEMORY.asSlice(address, scratch.get(JAVA_LONG, 0));
     }
 
+    /** Returns the length of a string. */
+    long length(int index) {
+        return Native.call(Api.OBJLEN, state, index);
+    }
+
     byte[] toBytes(int index) {
-        return toSegment(index).toArray(JAVA_BYTE);
+        long address = Native.call(Api.TOLSTRING, state, index, scratch.address());
+        byte[] bytes = new byte[Math.toIntExact(scratch.get(JAVA_LONG, 0))];
+        MemorySegment.copy(Native.MEMORY, JAVA_BYTE, address, bytes, 0, bytes.length);
+        return bytes;
     }
 
     /** Returns a string up to its first zero byte, as C code reads it. */

@@ -21,6 +21,7 @@ public final class CommandTable {
 
     private final List<Command> all = new ArrayList<>();
     private final Map<String, Command> topLevel = new HashMap<>();
+    private final CommandNames names = new CommandNames();
 
     /** Returns the means to declare commands of a group, all of which get some flags. */
     public Rows group(Group group, Flag... sharedFlags) {
@@ -39,7 +40,7 @@ public final class CommandTable {
 
     /** Returns the command or subcommand of a request, or fails if there is none. */
     public Command find(byte[][] request) {
-        Command command = topLevel.get(lowerCase(request[0]));
+        Command command = names.find(request[0]);
         if (command == null) {
             throw unknown(request);
         }
@@ -79,6 +80,9 @@ public final class CommandTable {
             throw new IllegalStateException(row.name + " is declared twice");
         }
         all.add(command);
+        if (separator < 0) {
+            names.add(command);
+        }
     }
 
     private static String lowerCase(byte[] name) {

@@ -71,12 +71,8 @@ public final class Numbers {
      * spelled out; NaN, overflow and underflow to zero are not.
      */
     public static double parseDouble(byte[] text, String error) {
-        long digits = 0;
-        int count = 0;
-        for (; count < Math.min(text.length, EXACT_DIGITS_MAX) && isDigit(text[count]); count++) {
-            digits = digits * 10 + (text[count] - '0');
-        }
-        if (count > 0 && count == text.length) {
+        long digits = parseDigits(text);
+        if (digits >= 0) {
             return (double) digits;
         }
         String string = text.length > FLOAT_BYTES_MAX ? "" : Text.of(text);
@@ -91,6 +87,14 @@ public final class Numbers {
 
     /** Parses a double that may overflow or underflow. Returns NaN if the text is not a number. */
     public static double parseLenient(String text) {
+        // Most bounds of score ranges take one of these forms, and need no pattern.
+        if (text.equals("-inf") || text.equals("+inf")) {
+            return text.charAt(0) == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+        }
+        long digits = parseDigits(Text.bytes(text));
+        if (digits >= 0) {
+            return (double) digits;
+        }
         if (DECIMAL.matcher(text).matches()) {
             return Double.parseDouble(text);
         }
@@ -132,6 +136,16 @@ public final class Numbers {
         }
         return rounded.scaleByPowerOfTen(-exponent).toPlainString()
                 + String.format(Locale.ROOT, "e%+03d", exponent);
+    }
+
+    /** Returns the value of a short text that has only digits, or -1 for any other text. */
+    private static long parseDigits(byte[] text) {
+        long value = 0;
+        int count = 0;
+        for (; count < Math.min(text.length, EXACT_DIGITS_MAX) && isDigit(text[count]); count++) {
+            value = value * 10 + (text[count] - '0');
+        }
+        return count > 0 && count == text.length ? value : -1;
     }
 
     private static boolean isDigit(byte character) {
