@@ -5,6 +5,7 @@ import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Arrays are shared as in {@link BucketView}. Not thread-safe.
  */
 public final class Elements {
-
-    /** More entries are removed with a range tombstone, which every later read must search. */
-    private static final int POINT_DELETES_MAX = 32;
 
     private final BucketView bucket;
     private final byte[] prefix;
@@ -41,16 +39,24 @@ public final class Elements {
         bucket.delete(Bytes.concat(prefix, key));
     }
 
+    /** Deletes the lowest or the highest keys, which are given from that end on. */
+    public void deleteFirst(boolean highest, List<byte[]> keys) {
+        var absoluteKeys = new ArrayList<byte[]>(keys.size());
+        keys.forEach(key -> absoluteKeys.add(Bytes.concat(prefix, key)));
+        Range all = Range.prefix(prefix);
+        bucket.deleteFirst(highest ? all.reversed() : all, absoluteKeys);
+    }
+
     /** Deletes a range, in a time that does not depend on its size. */
     public void deleteRange(Range range) {
         Range absolute = absolute(range);
         var keys = new ArrayList<byte[]>();
         try (Scan scan = bucket.scan(absolute)) {
-            while (keys.size() <= POINT_DELETES_MAX && scan.next()) {
+            while (keys.size() <= BucketView.POINT_DELETES_MAX && scan.next()) {
                 keys.add(scan.key());
             }
         }
-        if (keys.size() > POINT_DELETES_MAX) {
+        if (keys.size() > BucketView.POINT_DELETES_MAX) {
             bucket.deleteRange(absolute);
         } else {
             keys.forEach(bucket::delete);

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * array that it has passed or received. Not thread-safe.
  */
 public final class BucketView {
+
+    /** More keys are removed with a range tombstone, which every later read must search. */
+    public static final int POINT_DELETES_MAX = 32;
+
     private final Overlay overlay;
     private final String name;
     private final @Nullable Bucket stored;
@@ -44,6 +48,14 @@ public final class BucketView {
 
     private @Nullable StoredCursor parked;
 
+    /** Null until a nested command reads. */
+    private @Nullable ReadCache recentReads;
+
+    /** The range of the latest {@link #deleteFirst}, and how many keys it has lost in a row. */
+    private @Nullable Range queue;
+
+    private long poppedCount;
+
     /** The time at which stored entries must be live, or null if the store's clock decides. */
     private @Nullable Instant liveAt;
 
@@ -65,21 +77,54 @@ public final class BucketView {
     }
 
     public byte @Nullable [] get(byte[] key) {
-        return read(key, overlay::copy);
+        return getStart(key, Long.MAX_VALUE);
     }
 
     /** Like {@link #get}, but the result may lack the bytes beyond a length. */
     public byte @Nullable [] getStart(byte[] key, long length) {
-        return read(key, value -> overlay.copyStart(value, length));
+        Function<MemorySegment, byte[]> copier = value -> overlay.copyStart(value, length);
+        // Only the reserved buckets, which have no time, are sure to stay unchanged for a round.
+        if (liveAt != null || !overlay.isNested()) {
+            return read(key, copier);
+        }
+        var mapKey = new Bytes(key);
+        Write pending = pending(mapKey);
+        if (pending != null) {
+            return pending.value();
+        }
+        if (deletedRange(key) != null) {
+            return null;
+        }
+        recentReads = recentReads == null ? new ReadCache() : recentReads;
+        ReadCache.Entry recent = recentReads.find(mapKey);
+        if (recent != null) {
+            return recent.value();
+        }
+        byte[] value = readStored(key, copier);
+        if (value == null || value.length < length) {
+            recentReads.add(mapKey, value);
+        }
+        return value;
     }
 
     private byte @Nullable [] read(byte[] key, Function<MemorySegment, byte[]> copier) {
-        Write pending = writes.isEmpty() ? null : writes.get(new Bytes(key));
+        Write pending = writes.isEmpty() ? null : pending(new Bytes(key));
         if (pending != null) {
-            overlay.countAccess();
             return pending.value();
         }
-        if (stored == null || deletedRange(key) != null) {
+        return deletedRange(key) != null ? null : readStored(key, copier);
+    }
+
+    private @Nullable Write pending(Bytes key) {
+        Write pending = writes.get(key);
+        if (pending != null) {
+            overlay.countAccess();
+        }
+        return pending;
+    }
+
+    private byte @Nullable [] readStored(byte[] key, Function<MemorySegment, byte[]> copier) {
+        if (stored == null) {
             return null;
         }
         overlay.countRead();
@@ -136,6 +181,22 @@ public final class BucketView {
         replace(mapKey, new Write(key, value, deadline, overlay.writes()));
     }
 
+    /**
+     * Deletes the first live keys of a range, which are given in its direction. Many pops from one
+     * range in a round become a single range tombstone, which the store need not sort or step over.
+     */
+    public void deleteFirst(Range range, List<byte[]> keys) {
+        poppedCount = (range.equals(queue) ? poppedCount : 0) + keys.size();
+        queue = range;
+        if (poppedCount <= POINT_DELETES_MAX || keys.isEmpty()) {
+            keys.forEach(this::delete);
+        } else if (range.isReversed()) {
+            deleteRange(Range.of(keys.getLast(), range.to()));
+        } else {
+            deleteRange(Range.of(range.from(), range.after(keys.getLast()).from()));
+        }
+    }
+
     public void deleteRange(Range range) {
         byte[] from = DeletedRanges.startOf(range);
         byte[] to = range.to();
@@ -153,6 +214,9 @@ public final class BucketView {
                                     gaps.clear();
                                 },
                                 bytes));
+        if (writes.isEmpty()) {
+            return;
+        }
         for (byte[] key :
                 List.copyOf(
                         (to == null ? sorted().tailMap(from) : sorted().subMap(from, to))
@@ -218,6 +282,15 @@ public final class BucketView {
     /** Returns the pending range deletion that hides a stored key, or null. */
     @Nullable Range deletedRange(byte[] key) {
         Range range = deleted.isEmpty() ? null : deleted.covering(key);
+        if (range != null) {
+            overlay.countAccess();
+        }
+        return range;
+    }
+
+    /** Returns the pending range deletion that hides the start of a scan, or null. */
+    @Nullable Range deletedStartOf(Range scan) {
+        Range range = deleted.isEmpty() ? null : deleted.coveringStartOf(scan);
         if (range != null) {
             overlay.countAccess();
         }

@@ -1,6 +1,7 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.Range;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +47,21 @@ final class DeletedRanges {
         Range preceding = covering(startOf(range));
         byte[] from = startOf(preceding == null ? range : preceding);
         byte[] to = range.to();
-        var merged = new TreeMap<>(to == null ? byStart.tailMap(from) : byStart.subMap(from, to));
-        Range following = to == null ? null : covering(to);
-        if (following != null && merged.containsKey(startOf(following))) {
-            to = following.to();
+        var merged = new ArrayList<Map.Entry<byte[], Range>>(1);
+        for (Map.Entry<byte[], Range> next = byStart.ceilingEntry(from);
+                next != null && (to == null || Arrays.compareUnsigned(next.getKey(), to) < 0);
+                next = byStart.higherEntry(next.getKey())) {
+            merged.add(next);
+        }
+        if (to != null && !merged.isEmpty() && merged.getLast().getValue().contains(to)) {
+            to = merged.getLast().getValue().to();
         }
         before.accept(
                 () -> {
                     byStart.remove(from);
-                    byStart.putAll(merged);
+                    merged.forEach(entry -> byStart.put(entry.getKey(), entry.getValue()));
                 });
-        merged.keySet().forEach(byStart::remove);
+        merged.forEach(entry -> byStart.remove(entry.getKey()));
         byStart.put(from, Range.of(from, to));
     }
 

@@ -241,6 +241,11 @@ public final class Overlay {
         }
     }
 
+    /** Returns whether a command runs inside a script or a transaction. */
+    boolean isNested() {
+        return savepoints.size() > 1;
+    }
+
     void countAccess() {
         accesses++;
     }
@@ -253,7 +258,7 @@ public final class Overlay {
 
     /** Copies a stored value up to a length. */
     byte[] copyStart(MemorySegment value, long length) {
-        return copy(value.asSlice(0, Math.min(length, value.byteSize())));
+        return copy(length < value.byteSize() ? value.asSlice(0, length) : value);
     }
 
     private void checkFits(long size, String subject) {

@@ -47,7 +47,7 @@ public final class Scan implements AutoCloseable {
         this.overlay = overlay;
         this.range = range;
         this.prefixBytes = prefixBytes;
-        Range gap = view.gaps().coveringStartOf(range);
+        Range gap = view.gaps().isEmpty() ? null : view.gaps().coveringStartOf(range);
         if (gap == null) {
             seek(range);
         } else {
@@ -152,7 +152,8 @@ public final class Scan implements AutoCloseable {
         } else {
             setPending(writes.ceilingEntry(DeletedRanges.startOf(rest)));
         }
-        cursor = view.scanStored(rest);
+        Range deleted = view.deletedStartOf(rest);
+        cursor = view.scanStored(deleted == null ? rest : beyond(deleted));
     }
 
     private byte @Nullable [] peekStored() {

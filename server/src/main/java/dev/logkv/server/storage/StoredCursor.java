@@ -48,8 +48,12 @@ final class StoredCursor {
         return cursor.expiry();
     }
 
-    /** Becomes a new cursor over a range, if the range starts at the current entry. */
+    /** Becomes a new cursor over a range, if the range starts at the current entry or its end. */
     boolean restart(Range wanted) {
+        if (current != null && wanted.equals(range.after(current))) {
+            repeats = false;
+            return true;
+        }
         repeats =
                 current != null
                         && wanted.isReversed() == range.isReversed()

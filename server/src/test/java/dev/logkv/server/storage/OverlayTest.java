@@ -9,10 +9,12 @@ import dev.logkv.Range;
 import dev.logkv.build.Effort;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +61,80 @@ class OverlayTest {
         overlay.release();
 
         assertThat(overlay.accesses()).isLessThan(6_000 * 10);
+    }
+
+    @Test
+    void deleteFirst_amongPushesAndRollbacks_matchesTheModel() {
+        var random = new Random(60);
+        int rangeTombstones = 0;
+        for (int round = 0; round < 60; round++) {
+            Range queue = round % 2 == 0 ? Range.all() : Range.all().reversed();
+            for (int command = random.nextInt(80); command > 0; command--) {
+                var before = new TreeMap<>(model);
+                overlay.begin();
+                for (int i = model.size() < 100 ? 60 : random.nextInt(2); i > 0; i--) {
+                    byte[] key = Bytes.ofLong(random.nextInt(400));
+                    overlay.bucket("b").put(key, key);
+                    model.put(key, key);
+                }
+                for (int i = random.nextInt(4); i > 0; i--) {
+                    assertThat(popFirst(queue))
+                            .isEqualTo(
+                                    (queue.isReversed() ? model.reversed() : model)
+                                            .pollFirstEntry()
+                                            .getKey());
+                }
+                if (random.nextInt(5) == 0) {
+                    overlay.rollBack();
+                    model = before;
+                } else {
+                    overlay.release();
+                }
+            }
+            assertScan(queue);
+            Effects effects = overlay.drain();
+            for (Effects.Changes changes : effects.buckets()) {
+                rangeTombstones += changes.deletedRanges().size();
+            }
+            committer.commit(effects).join();
+            assertScan(Range.all());
+        }
+        assertThat(rangeTombstones).isGreaterThan(20);
+    }
+
+    @Test
+    void deleteFirst_manyTimesInOneRound_commitsOneRangeTombstone() {
+        for (long i = 0; i < 1_000; i++) {
+            store.bucket("b").put(Bytes.ofLong(i), Bytes.EMPTY);
+        }
+        overlay.begin();
+        for (long i = 0; i < 900; i++) {
+            assertThat(popFirst(Range.all())).isEqualTo(Bytes.ofLong(i));
+        }
+        overlay.release();
+
+        Effects.Changes changes = overlay.drain().buckets().getFirst();
+        assertThat(changes.writes()).isEmpty();
+        assertThat(changes.deletedRanges()).hasSize(1);
+    }
+
+    @Test
+    void get_inANestedCommand_readsTheStoreOncePerRound() {
+        byte[] key = {1};
+        store.bucket("b").put(key, new byte[] {1, 2, 3});
+        overlay.begin();
+        overlay.begin();
+        assertThat(overlay.bucket("b").getStart(key, 2)).containsExactly(1, 2);
+        byte[] first = overlay.bucket("b").get(key);
+        assertThat(first).containsExactly(1, 2, 3).isSameAs(overlay.bucket("b").get(key));
+        overlay.rollBack();
+        overlay.rollBack();
+        overlay.drain();
+
+        store.bucket("b").delete(key); // as on a follower
+        overlay.begin();
+        overlay.begin();
+        assertThat(overlay.bucket("b").get(key)).isNull();
     }
 
     @Test
@@ -111,6 +187,16 @@ class OverlayTest {
             overlay.bucket("b").delete(scan.key());
             return scan.key();
         }
+    }
+
+    private byte[] popFirst(Range range) {
+        byte[] key;
+        try (Scan scan = overlay.bucket("b").scan(range)) {
+            assertThat(scan.next()).isTrue();
+            key = scan.key();
+        }
+        overlay.bucket("b").deleteFirst(range, List.of(key));
+        return key;
     }
 
     private void savepoint(Random random, int depth) {

@@ -23,6 +23,11 @@ record Selection(Bound min, Bound max, boolean reversed, long offset, long limit
         return new Selection(min, max, reversed, newOffset, newLimit);
     }
 
+    /** Returns whether no member can precede the selection, in its direction. */
+    boolean startsAtEnd() {
+        return offset == 0 && start().equals(reversed ? Bound.HIGHEST : Bound.LOWEST);
+    }
+
     Bound start() {
         return reversed ? max : min;
     }

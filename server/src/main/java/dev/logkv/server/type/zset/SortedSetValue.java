@@ -135,10 +135,13 @@ public final class SortedSetValue extends MemberTable {
                             }
                         });
         if (count == keys.size()) {
-            for (byte[] key : keys) {
-                item.scores().delete(key);
-                removeUnlinked(ScoreIndex.nameOf(key));
+            // Only a tie at the end can leave keys of the index between the removed ones.
+            if (count > 0 && selection.startsAtEnd() && !ScoreIndex.mayTie(keys.getLast())) {
+                item.scores().deleteFirst(selection.reversed(), keys);
+            } else {
+                keys.forEach(key -> item.scores().delete(key));
             }
+            keys.forEach(key -> removeUnlinked(ScoreIndex.nameOf(key)));
             return count;
         }
         Scored lowest = firstAndLast[selection.reversed() ? 1 : 0];
