@@ -38,6 +38,13 @@ public final class PieceSums {
         this.checksum = (int) whole.getValue();
     }
 
+    /** Returns the sum of the whole piece at an index of an array. */
+    public static int sumOf(byte[] bytes, int from) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, from, PIECE_BYTES);
+        return (int) crc.getValue();
+    }
+
     /** Returns the CRC32C of the range, which the caller must compare with the stored one. */
     public int checksum() {
         return checksum;

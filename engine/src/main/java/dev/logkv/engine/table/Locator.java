@@ -1,8 +1,10 @@
 package dev.logkv.engine.table;
 
+import org.jspecify.annotations.Nullable;
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.ColdPages;
-import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
@@ -19,6 +21,8 @@ final class Locator {
     private static final byte TRUSTED = 1;
     private static final byte VERIFIED = 2;
 
+    private static final int PIECE_BYTES = PieceSums.PIECE_BYTES;
+
     private final MemorySegment file;
     private final long offset;
     private final long lines;
@@ -31,6 +35,15 @@ final class Locator {
 
     /** The state of each page: {@link #UNTOUCHED}, {@link #TRUSTED} or {@link #VERIFIED}. */
     private final byte[] states;
+
+    /**
+     * If reads always verify: the sum of each whole {@linkplain PieceSums piece}, or 0 until its
+     * page has matched its checksum. Null while there is no memory for them.
+     */
+    private volatile int @Nullable [] sums;
+
+    /** The number of verifications without {@link #sums}. Races may lose updates. */
+    private int withoutSums;
 
     /**
      * @param trusted whether a page may be used without verification; evaluated on its first use
@@ -85,10 +98,32 @@ final class Locator {
     /** Like {@link #lineOffset}, but verifies the line again if reads always verify. */
     long verifiedLineOffset(long line) {
         long at = lineOffset(line);
-        if (verifiesAlways) {
+        if (verifiesAlways && !matchesSum((int) ((at - offset) / PIECE_BYTES))) {
             verify(LocatorLayout.page(line));
         }
         return at;
+    }
+
+    private boolean matchesSum(int piece) {
+        int[] known = sums;
+        if (known == null || piece >= known.length || known[piece] == 0) {
+            return false;
+        }
+        byte[] bytes = Bytes.copy(file, offset + (long) piece * PIECE_BYTES, PIECE_BYTES);
+        return PieceSums.sumOf(bytes, 0) == known[piece];
+    }
+
+    /** Records the sums of a page from a copy that has matched its checksum. */
+    private void recordSums(int page, byte[] copy) {
+        int[] known = sums;
+        if (known == null && withoutSums++ % SumArrays.RETRY_LOOKUPS == 0) {
+            known = SumArrays.allocate(lines * LocatorLayout.LINE_BYTES / PIECE_BYTES);
+            sums = known;
+        }
+        int first = page * (LocatorLayout.PAGE_BYTES / PIECE_BYTES);
+        for (int i = 0; known != null && i < pageBytes(page) / PIECE_BYTES; i++) {
+            known[first + i] = PieceSums.sumOf(copy, i * PIECE_BYTES);
+        }
     }
 
     /**
@@ -172,11 +207,15 @@ final class Locator {
     private void verify(int page) {
         long from = offset + (long) page * LocatorLayout.PAGE_BYTES;
         int expected = index.pageChecksum(page);
-        int actual = ScratchArrays.checksum(file, from, pageBytes(page));
+        byte[] copy = ScratchArrays.take(); // holds the whole page
+        int actual = StoredChecksum.of(file, from, pageBytes(page), copy);
         if (actual != expected) {
             throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
         }
-        MappedReads.settle();
+        if (verifiesAlways) {
+            recordSums(page, copy);
+        }
+        ScratchArrays.give(copy);
         states[page] = VERIFIED;
     }
 }

@@ -22,11 +22,6 @@ final class PointLookup {
     /** The limit of {@link #absences}, in both directions. */
     private static final int ABSENCES_MAX = 64;
 
-    /**
-     * A table that got no memory for its {@link VerifiedLookup} asks again after this many lookups.
-     */
-    private static final int SHORTCUT_RETRY_LOOKUPS = 1 << 14;
-
     private final TableContents contents;
     private final MemorySegment file;
     private final Locator locator;
@@ -94,10 +89,13 @@ final class PointLookup {
     /** See {@link Table#locateVerified}. */
     long locateVerified(long hash, int bucket, byte[] key, long sequenceMax) {
         if (!isDirect || locator.lines() == 0 || contents.isMemoryScarce()) {
+            if (shortcut != null) {
+                shortcut = null; // its sums are needed for locators now
+            }
             return Table.UNKNOWN;
         }
         VerifiedLookup known = shortcut;
-        if (known == null && withoutShortcut++ % SHORTCUT_RETRY_LOOKUPS == 0) {
+        if (known == null && withoutShortcut++ % SumArrays.RETRY_LOOKUPS == 0) {
             known = VerifiedLookup.of(contents.verifying(), footer);
             shortcut = known;
         }

@@ -10,10 +10,6 @@ import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class VerifiedLookup {
 
     private static final int PIECE_BYTES = PieceSums.PIECE_BYTES;
-
-    /** The sums of all tables in the JVM take at most its largest heap divided by this. */
-    private static final int PART_OF_HEAP = 16;
-
-    /** The sums that have not been collected. Guarded by itself. */
-    private static final Set<int[]> ALLOCATED = Collections.newSetFromMap(new WeakHashMap<>());
 
     private static final long OTHER_KEY = -3;
 
@@ -72,15 +62,8 @@ final class VerifiedLookup {
     static @Nullable VerifiedLookup of(TableContents contents, TableFooter footer) {
         long origin = footer.locatorOffset() % PIECE_BYTES - PIECE_BYTES;
         long pieces = (footer.properties().fileBytes() - origin) / PIECE_BYTES + 1;
-        synchronized (ALLOCATED) {
-            long all = pieces + ALLOCATED.stream().mapToLong(sums -> sums.length).sum();
-            if (all * Integer.BYTES > Runtime.getRuntime().maxMemory() / PART_OF_HEAP) {
-                return null;
-            }
-            int[] sums = new int[Math.toIntExact(pieces)];
-            ALLOCATED.add(sums);
-            return new VerifiedLookup(contents, origin, sums);
-        }
+        int[] sums = SumArrays.allocate(pieces);
+        return sums == null ? null : new VerifiedLookup(contents, origin, sums);
     }
 
     /** Like {@link Table#locate}. */
@@ -158,7 +141,7 @@ final class VerifiedLookup {
         MappedReads.settle();
         if (StoredChecksum.of(part) == checksum) {
             for (int piece = pieceOf(from - 1) + 1; startOf(piece + 1) <= from + length; piece++) {
-                sums[piece] = sumOf(part, (int) (startOf(piece) - from));
+                sums[piece] = PieceSums.sumOf(part, (int) (startOf(piece) - from));
             }
         }
     }
@@ -179,13 +162,7 @@ final class VerifiedLookup {
         }
         MemorySegment.copy(file, Layouts.U8, start, buffer, 0, PIECE_BYTES);
         int sum = sums[piece];
-        return sum == sumOf(buffer, 0) && sum != 0;
-    }
-
-    private static int sumOf(byte[] bytes, int from) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, PIECE_BYTES);
-        return (int) crc.getValue();
+        return sum == PieceSums.sumOf(buffer, 0) && sum != 0;
     }
 
     private int pieceOf(long offset) {
