@@ -102,7 +102,7 @@ final class Parts {
                             370,
                             List.of(MEMORY_LIMIT),
                             "--engines logkv,rocksdb --memory-limit 1024 --memory-multiple 3 --seconds 20"
-                                    + " --workloads larger-fill,larger-get",
+                                    + " --workloads larger-fill,larger-get,larger-get-32",
                             SUITE_TRIAL + " --memory-multiple 0.005",
                             """
                             3 GiB of entries in a process that has 1 GiB of memory, page cache
