@@ -6,6 +6,7 @@
 module dev.logkv {
     requires java.management;
     requires jdk.management;
+    requires jdk.unsupported; // only for the open option DIRECT
     requires static jdk.jfr;
     requires static org.jspecify;
 

@@ -229,8 +229,8 @@ public record Stats(
      * @param bytes the memory in use, in bytes
      * @param capacityBytes the current limit for {@code bytes}
      * @param diskReadsInFlight the number of {@code diskReads} in progress
-     * @param diskReads the read calls for misses. Outside {@link CacheOnly}, they include those
-     *     that the page cache has served. Long scans and compactions are not included
+     * @param diskReads the reads for misses that the page cache could not serve either. Compactions
+     *     are not included, nor are long scans outside {@link CacheOnly}
      */
     public record Cache(
             long hits,

@@ -222,7 +222,7 @@ final class BlockCache {
         return (int) Math.unsignedMultiplyHigh(hash, table.length() / WAYS) * WAYS;
     }
 
-    private static long hash(long file, long offset) {
+    static long hash(long file, long offset) {
         long mixed = (file * 0xD6E8FEB86659FD93L + offset) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ (mixed >>> 32)) * 0xD6E8FEB86659FD93L;
         return mixed ^ (mixed >>> 32);

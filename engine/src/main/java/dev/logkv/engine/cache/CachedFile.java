@@ -35,7 +35,8 @@ public final class CachedFile {
     private final @Nullable Residency residency;
     private final String name;
     private final MemorySegment mapping;
-    private final Descriptor descriptor = new Descriptor();
+    private final Descriptor buffered = new Descriptor(false);
+    private final Descriptor direct = new Descriptor(true);
 
     /**
      * @param residency the file's store, or null to cache nothing and rely on page faults
@@ -74,40 +75,43 @@ public final class CachedFile {
             return cached;
         }
         store.shared().countMiss();
-        boolean mayWait = !CacheOnly.isActive();
-        if (!mayWait && !isResident(offset, length)) {
-            throw new Miss(() -> cache(store, offset, length, checksum, Purpose.PREFETCH));
+        if (isResident(offset, length)) {
+            byte[] bytes = new byte[length];
+            boolean isRead = buffered.read(store.directory(), name, offset, bytes);
+            return isRead ? cacheIfIntact(store, offset, bytes, checksum, false) : null;
         }
-        return cache(store, offset, length, checksum, mayWait ? Purpose.READ : Purpose.COPY);
+        if (CacheOnly.isActive()) {
+            throw new Miss(() -> fetch(store, offset, length, checksum, true));
+        }
+        return fetch(store, offset, length, checksum, false);
     }
 
-    private enum Purpose {
-        READ,
-        /** The read is known to be served by the page cache. */
-        COPY,
-        PREFETCH
-    }
-
-    private byte @Nullable [] cache(
-            Residency store, long offset, int length, int checksum, Purpose purpose) {
+    private byte @Nullable [] fetch(
+            Residency store, long offset, int length, int checksum, boolean isPrefetch) {
         byte[] bytes = new byte[length];
-        boolean isRead =
-                purpose == Purpose.COPY
-                        ? descriptor.read(store.directory(), name, offset, bytes)
-                        : readFromDisk(store, offset, bytes);
-        if (!isRead || StoredChecksum.of(bytes) != checksum) {
+        boolean isDirect = store.shared().bypassesPageCache(id, offset);
+        return readFromDisk(store, offset, bytes, isDirect)
+                ? cacheIfIntact(store, offset, bytes, checksum, isPrefetch)
+                : null;
+    }
+
+    private byte @Nullable [] cacheIfIntact(
+            Residency store, long offset, byte[] bytes, int checksum, boolean isPrefetch) {
+        if (StoredChecksum.of(bytes) != checksum) {
             return null;
         }
-        store.shared().blocks().put(id, offset, bytes, purpose == Purpose.PREFETCH);
+        store.shared().blocks().put(id, offset, bytes, isPrefetch);
         return bytes;
     }
 
-    private boolean readFromDisk(Residency store, long offset, byte[] bytes) {
+    private boolean readFromDisk(Residency store, long offset, byte[] bytes, boolean triesDirect) {
         long startNanos = store.shared().beginRead();
+        boolean isDirect = false;
         try {
-            return descriptor.read(store.directory(), name, offset, bytes);
+            isDirect = triesDirect && direct.read(store.directory(), name, offset, bytes);
+            return isDirect || buffered.read(store.directory(), name, offset, bytes);
         } finally {
-            store.shared().endRead(startNanos, bytes.length + WarmPages.PAGE_BYTES);
+            store.shared().endRead(startNanos, isDirect ? 0 : bytes.length + WarmPages.PAGE_BYTES);
         }
     }
 
@@ -178,7 +182,7 @@ public final class CachedFile {
         byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
         for (long done = 0; done < bytes; done += piece.length) {
             long from = offset + Math.min(done, bytes - piece.length);
-            if (residency == null || !readFromDisk(residency, from, piece)) {
+            if (residency == null || !readFromDisk(residency, from, piece, false)) {
                 return;
             }
         }
@@ -189,9 +193,10 @@ public final class CachedFile {
         return residency == null ? 0 : residency.shared().epoch();
     }
 
-    /** Releases the file's descriptor. Call it when the mapping is closed. Idempotent. */
+    /** Releases the file's descriptors. Call it when the mapping is closed. Idempotent. */
     public void close() {
-        descriptor.close();
+        buffered.close();
+        direct.close();
     }
 
     /** Its load must not use the mapping, which may be closed at any time. */

@@ -14,10 +14,19 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Descriptor {
+    private final boolean isDirect;
+
     private volatile @Nullable PositionalReader kept;
 
     /** Guarded by this. */
     private boolean isClosed;
+
+    /**
+     * @param isDirect whether its reads bypass the page cache
+     */
+    Descriptor(boolean isDirect) {
+        this.isDirect = isDirect;
+    }
 
     /** Fills an array from an offset. Returns false if that has failed, or the file is closed. */
     boolean read(Directory directory, String name, long offset, byte[] target) {
@@ -29,7 +38,7 @@ final class Descriptor {
             if (isClosed()) {
                 return false;
             }
-            reader = directory.openReader(name);
+            reader = directory.openReader(name, isDirect);
             boolean isKept = keep(reader);
             try {
                 return reader.read(offset, target);

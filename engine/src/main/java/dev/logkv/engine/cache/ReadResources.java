@@ -1,5 +1,6 @@
 package dev.logkv.engine.cache;
 
+import org.jspecify.annotations.Nullable;
 import dev.logkv.Stats;
 import dev.logkv.engine.measure.Histogram;
 import java.util.HashSet;
@@ -40,6 +41,9 @@ public final class ReadResources {
     private final Histogram readLatency = new Histogram();
 
     private volatile BlockCache blocks = new BlockCache(0, hits);
+
+    /** Null unless memory is scarce. */
+    private volatile @Nullable Doorkeeper doorkeeper;
 
     /** The budget for which {@link #blocks} was made. Guarded by this. */
     private long budget;
@@ -115,9 +119,19 @@ public final class ReadResources {
             long heapBytes = HEAP_BYTES / PART_OF_HEAP;
             blocks = new BlockCache(Math.min(budget / 2, heapBytes), hits);
         }
-        long spare = fileBytes > pageCacheBytes ? 0 : largestBudget / 4 * 3 - memtableBytes;
+        boolean isScarce = fileBytes > pageCacheBytes;
+        if (isScarce != (doorkeeper != null)) {
+            doorkeeper = isScarce ? new Doorkeeper(pageCacheBytes) : null;
+        }
+        long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes;
         long share = Math.clamp(spare, largestBudget / 8, largestBudget / 2);
         blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
+    }
+
+    /** Returns whether a block that is not in memory is to be read past the page cache. */
+    boolean bypassesPageCache(long file, long offset) {
+        Doorkeeper present = doorkeeper;
+        return present != null && blocks.capacityBytes() > 0 && !present.admits(file, offset);
     }
 
     void countMiss() {
@@ -130,6 +144,9 @@ public final class ReadResources {
         return System.nanoTime();
     }
 
+    /**
+     * @param bytes what the read has added to the page cache
+     */
     void endRead(long startNanos, long bytes) {
         long now = System.nanoTime();
         readsInFlight.decrementAndGet();
@@ -138,7 +155,9 @@ public final class ReadResources {
         if (idleEpochs > 0) {
             advanceEpoch((int) Math.min(idleEpochs, 2)); // other programs evict pages too
         }
-        displaced(bytes);
+        if (bytes > 0) {
+            displaced(bytes);
+        }
     }
 
     /**

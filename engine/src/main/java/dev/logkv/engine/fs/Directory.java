@@ -145,8 +145,12 @@ public interface Directory extends AutoCloseable {
      */
     boolean isResident(String name, MemorySegment mapping, long offset, long bytes);
 
-    /** Opens a file for positional reads. Any thread may call this. */
-    PositionalReader openReader(String name) throws IOException;
+    /**
+     * Opens a file for positional reads. Any thread may call this.
+     *
+     * @param isDirect whether to bypass the page cache, if that is possible
+     */
+    PositionalReader openReader(String name, boolean isDirect) throws IOException;
 
     /**
      * Returns the memory available to this process and its page cache, in bytes: the machine's

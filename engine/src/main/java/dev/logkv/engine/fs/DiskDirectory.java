@@ -269,8 +269,8 @@ final class DiskDirectory implements Directory {
     }
 
     @Override
-    public PositionalReader openReader(String name) throws IOException {
-        return new DiskReader(resolve(name));
+    public PositionalReader openReader(String name, boolean isDirect) throws IOException {
+        return isDirect ? DirectReader.open(resolve(name)) : new DiskReader(resolve(name));
     }
 
     @Override

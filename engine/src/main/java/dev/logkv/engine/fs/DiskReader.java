@@ -1,5 +1,7 @@
 package dev.logkv.engine.fs;
 
+import java.util.HashSet;
+import java.nio.file.OpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -26,22 +28,26 @@ final class DiskReader implements PositionalReader {
 
     private final AsynchronousFileChannel channel;
 
-    DiskReader(Path path) throws IOException {
-        channel = AsynchronousFileChannel.open(path, Set.of(StandardOpenOption.READ), EXECUTOR);
+    DiskReader(Path path, OpenOption... further) throws IOException {
+        Set<OpenOption> options = new HashSet<>(List.of(further));
+        options.add(StandardOpenOption.READ);
+        channel = AsynchronousFileChannel.open(path, options, EXECUTOR);
     }
 
     @Override
     public boolean read(long offset, byte[] target) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(target);
         while (buffer.hasRemaining()) {
-            if (await(channel.read(buffer, offset + buffer.position())) < 0) {
+            if (read(offset + buffer.position(), buffer) < 0) {
                 return false;
             }
         }
         return true;
     }
 
-    private static int await(Future<Integer> read) throws IOException {
+    /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
+    int read(long offset, ByteBuffer target) throws IOException {
+        Future<Integer> read = channel.read(target, offset);
         boolean isInterrupted = false;
         try {
             while (true) {

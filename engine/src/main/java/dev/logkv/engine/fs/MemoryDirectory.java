@@ -189,7 +189,7 @@ final class MemoryDirectory implements Directory {
     }
 
     @Override
-    public PositionalReader openReader(String name) throws IOException {
+    public PositionalReader openReader(String name, boolean isDirect) throws IOException {
         throw new IOException("a file in memory is read through its mapping");
     }
 

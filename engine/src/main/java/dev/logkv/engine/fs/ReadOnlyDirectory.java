@@ -101,8 +101,8 @@ class ReadOnlyDirectory implements Directory {
     }
 
     @Override
-    public PositionalReader openReader(String name) throws IOException {
-        return directory.openReader(name);
+    public PositionalReader openReader(String name, boolean isDirect) throws IOException {
+        return directory.openReader(name, isDirect);
     }
 
     @Override

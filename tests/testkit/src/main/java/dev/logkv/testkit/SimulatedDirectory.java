@@ -204,7 +204,7 @@ final class SimulatedDirectory implements Directory {
     }
 
     @Override
-    public PositionalReader openReader(String name) throws IOException {
+    public PositionalReader openReader(String name, boolean isDirect) throws IOException {
         Inode inode;
         synchronized (fs) {
             inode = existing(name);

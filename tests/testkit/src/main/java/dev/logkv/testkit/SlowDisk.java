@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file system whose page cache a test controls, on top of a real or simulated one. A page of a
- * table or value is resident once a read call has loaded it, until {@link #evictAll} or a {@link
+ * table or value is resident once a buffered read has loaded it, until {@link #evictAll} or a {@link
  * #missAtRandom random} eviction. Reads of other pages are disk reads, which can be {@linkplain
  * #hold held}. Thread-safe.
  *
@@ -131,21 +131,21 @@ public final class SlowDisk {
                                     read(
                                             real.path().resolve((String) arguments[0]),
                                             (long) arguments[2],
-                                            (long) arguments[3]);
+                                            (long) arguments[3], false);
                             case "openReader" ->
                                     wrap(
-                                            real.openReader((String) arguments[0]),
-                                            real.path().resolve((String) arguments[0]));
+                                            real.openReader((String) arguments[0], (boolean) arguments[1]),
+ real.path().resolve((String) arguments[0]), (boolean) arguments[1]);
                             default -> invoke(real, method, arguments);
                         });
     }
 
-    private PositionalReader wrap(PositionalReader real, Path file) {
+    private PositionalReader wrap(PositionalReader real, Path file, boolean isDirect) {
         return proxy(
                 PositionalReader.class,
                 (method, arguments) -> {
                     if (method.getName().equals("read")) {
-                        read(file, (long) arguments[0], ((byte[]) arguments[1]).length);
+                        read(file, (long) arguments[0], ((byte[]) arguments[1]).length, isDirect);
                     }
                     return invoke(real, method, arguments);
                 });
@@ -168,14 +168,16 @@ public final class SlowDisk {
     }
 
     /** Returns whether it was a disk read. */
-    private synchronized boolean read(Path file, long offset, long bytes) {
+    private synchronized boolean read(Path file, long offset, long bytes, boolean isDirect) {
         checks++;
-        if (hasAll(file, offset, bytes)) {
+        if (!isDirect && hasAll(file, offset, bytes)) {
             return false;
         }
         diskReads++;
         awaitRelease();
-        pages(offset, bytes).forEach(page -> resident.add(new Page(file, page)));
+        if (!isDirect) {
+ pages(offset, bytes).forEach(page -> resident.add(new Page(file, page)));
+}
         return true;
     }
 

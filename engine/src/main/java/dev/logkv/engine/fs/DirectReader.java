@@ -1,0 +1,98 @@
+package dev.logkv.engine.fs;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/** Positional reads with {@code O_DIRECT}, which take whole pages into an aligned buffer. */
+final class DirectReader implements PositionalReader {
+    private static final int PAGE_BYTES = 4 << 10;
+
+    /** Enough for a block of the default size at any offset. A longer read takes several calls. */
+    private static final int BUFFER_BYTES = 6 * PAGE_BYTES;
+
+    /** Null if the runtime lacks it. It is looked up by name, because javac warns of its package. */
+    private static final @Nullable OpenOption DIRECT = findOption();
+
+    /** The buffers of all readers, created on demand. Their number limits the reads in flight. */
+    private static final AtomicReferenceArray<@Nullable ByteBuffer> BUFFERS =
+            new AtomicReferenceArray<>(128);
+
+    /** Stands for a buffer that is in use. */
+    private static final ByteBuffer TAKEN = ByteBuffer.allocate(0);
+
+    private final DiskReader file;
+
+    private DirectReader(DiskReader file) {
+        this.file = file;
+    }
+
+    /** Returns a reader that uses the page cache if the runtime or the file system leaves no choice. */
+    static PositionalReader open(Path path) throws IOException {
+        try {
+            if (DIRECT != null && !PageCache.IS_WINDOWS) {
+                return new DirectReader(new DiskReader(path, DIRECT));
+            }
+        } catch (IOException | UnsupportedOperationException _) {
+            // the ordinary open reports any other cause
+        }
+        return new DiskReader(path);
+    }
+
+    private static @Nullable OpenOption findOption() {
+        try {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return (OpenOption) options.getField("DIRECT").get(null);
+        } catch (ReflectiveOperationException _) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean read(long offset, byte[] target) throws IOException {
+        long first = Thread.currentThread().threadId();
+        for (int i = 0; i < BUFFERS.length(); i++) {
+            int slot = (int) ((first + i) % BUFFERS.length());
+            ByteBuffer buffer = BUFFERS.getAndSet(slot, TAKEN);
+            if (isFree(buffer)) {
+                try {
+                    buffer = buffer != null ? buffer : newBuffer();
+                    return read(offset, target, buffer);
+                } finally {
+                    BUFFERS.set(slot, buffer);
+                }
+            }
+        }
+        throw new IOException("too many direct reads in flight");
+    }
+
+    private static boolean isFree(@Nullable ByteBuffer buffer) {
+        return buffer == null || buffer.isDirect();
+    }
+
+    private static ByteBuffer newBuffer() {
+        return ByteBuffer.allocateDirect(BUFFER_BYTES + PAGE_BYTES).alignedSlice(PAGE_BYTES);
+    }
+
+    private boolean read(long offset, byte[] target, ByteBuffer buffer) throws IOException {
+        for (int done = 0; done < target.length; ) {
+            int skipped = (int) ((offset + done) % PAGE_BYTES);
+            int count = Math.min(target.length - done, BUFFER_BYTES - skipped);
+            buffer.clear().limit(Math.ceilDiv(skipped + count, PAGE_BYTES) * PAGE_BYTES);
+            if (file.read(offset + done - skipped, buffer) < skipped + count) {
+                return false;
+            }
+            buffer.get(skipped, target, done, count);
+            done += count;
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}
