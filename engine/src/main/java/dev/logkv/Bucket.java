@@ -125,7 +125,8 @@ public interface Bucket {
 
     /**
      * Returns copies of the values of several keys, in the order of {@code keys}, with null for
-     * each absent key. All values are read at the same point in time.
+     * each absent key. All values are read at the same point in time. If the store exceeds memory,
+     * the disk reads run in parallel.
      */
     List<byte @Nullable []> getAll(List<byte[]> keys);
 

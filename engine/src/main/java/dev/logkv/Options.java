@@ -299,8 +299,9 @@ public record Options(
         }
 
         /**
-         * Sets the memory limit for memtables and the skip hints of scans, in bytes. It does not
-         * include the page cache. The default is 256 MiB, and the minimum is 1 MiB.
+         * Sets the memory limit for memtables, the block cache and the skip hints of scans, in
+         * bytes. It does not include the page cache. The default is 256 MiB, and the minimum is 1
+         * MiB.
          *
          * <p>A memtable takes about 20 to 60 bytes per operation, and is freed after its flush. If
          * flushes cannot keep up, writers stall at this limit. A higher limit absorbs longer write

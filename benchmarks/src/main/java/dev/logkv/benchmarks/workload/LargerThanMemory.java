@@ -15,7 +15,12 @@ final class LargerThanMemory extends Family {
     LargerThanMemory() {
         super(
                 "larger",
-                List.of("larger-fill", "larger-get", "larger-get-32", "larger-put", "cost after larger-put"));
+                List.of(
+                        "larger-fill",
+                        "larger-get",
+                        "larger-get-32",
+                        "larger-put",
+                        "cost after larger-put"));
     }
 
     @Override
@@ -38,7 +43,8 @@ final class LargerThanMemory extends Family {
             session.settle(subject.engine());
             long seed = plan.seed();
             session.measure("larger-get", 1, (_, m) -> subject.read(operations, seed, m));
-            session.measure("larger-get-32", 32, (t, m) -> subject.read(operations, seed + 2 + t, m));
+            session.measure(
+                    "larger-get-32", 32, (t, m) -> subject.read(operations, seed + 2 + t, m));
             long[] puts = {0};
             // One put per entry, time permitting: a run that fits into memory would show nothing.
             if (plan.wants("larger-put") || plan.wants("cost after larger-put")) {

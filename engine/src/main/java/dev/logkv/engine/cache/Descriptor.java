@@ -79,17 +79,21 @@ final class Descriptor {
 
     /** A lazy holder: the management beans take milliseconds to load. */
     private static final class Share {
-        private static final int PART_OF_LIMIT = 8;
+        private static final int DESCRIPTORS_MIN = 64;
         private static final int DESCRIPTORS_MAX = 8192;
+
+        /** The share grows above the minimum only with a limit that leaves this many to sockets. */
+        private static final int LEFT_TO_OTHERS = 16_384;
 
         static final Semaphore FREE = new Semaphore(size());
 
         private static int size() {
-            return ManagementFactory.getOperatingSystemMXBean()
-                            instanceof UnixOperatingSystemMXBean unix
-                    ? Math.clamp(
-                            unix.getMaxFileDescriptorCount() / PART_OF_LIMIT, 0, DESCRIPTORS_MAX)
-                    : 0; // on Windows, an open file could not be renamed
+            if (!(ManagementFactory.getOperatingSystemMXBean()
+                    instanceof UnixOperatingSystemMXBean unix)) {
+                return 0; // on Windows, an open file could not be renamed
+            }
+            long spare = unix.getMaxFileDescriptorCount() - LEFT_TO_OTHERS;
+            return Math.clamp(spare / 4, DESCRIPTORS_MIN, DESCRIPTORS_MAX);
         }
     }
 }

@@ -8,25 +8,31 @@ package dev.logkv.engine.cache;
  */
 final class Doorkeeper {
     private static final int PART_OF_HEAP = 128;
-    private static final int SLOTS_MAX = 1 << 26;
+    private static final int SETS_MAX = 1 << 24;
 
-    private final byte[] fingerprints;
+    /** Each element has the last four fingerprints of its blocks, a byte each. */
+    private final int[] sets;
 
     Doorkeeper(long pageCacheBytes) {
-        long slots =
+        long blocks =
                 Math.min(
                         pageCacheBytes / WarmPages.PAGE_BYTES,
                         ReadResources.HEAP_BYTES / PART_OF_HEAP);
-        fingerprints = new byte[Math.clamp(slots, 1, SLOTS_MAX)];
+        sets = new int[Math.clamp(blocks / Integer.BYTES, 1, SETS_MAX)];
     }
 
     /** Notes a disk read, and returns whether the block was probably read before. */
     boolean admits(long file, long offset) {
         long hash = BlockCache.hash(file, offset);
-        int slot = (int) Math.unsignedMultiplyHigh(hash, fingerprints.length);
-        byte fingerprint = (byte) (hash | 1);
-        boolean isKnown = fingerprints[slot] == fingerprint;
-        fingerprints[slot] = fingerprint;
-        return isKnown;
+        int index = (int) Math.unsignedMultiplyHigh(hash, sets.length);
+        int fingerprint = Math.max(1, (int) hash & 0xff);
+        int set = sets[index];
+        for (int rest = set; rest != 0; rest >>>= Byte.SIZE) {
+            if ((rest & 0xff) == fingerprint) {
+                return true;
+            }
+        }
+        sets[index] = (set << Byte.SIZE) | fingerprint;
+        return false;
     }
 }

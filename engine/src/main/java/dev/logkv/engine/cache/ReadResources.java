@@ -1,6 +1,5 @@
 package dev.logkv.engine.cache;
 
-import org.jspecify.annotations.Nullable;
 import dev.logkv.Stats;
 import dev.logkv.engine.measure.Histogram;
 import java.util.HashSet;
@@ -8,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the reads of a group of stores share: the page cache, the block cache, and the threads for

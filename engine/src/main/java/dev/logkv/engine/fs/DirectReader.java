@@ -14,7 +14,9 @@ final class DirectReader implements PositionalReader {
     /** Enough for a block of the default size at any offset. A longer read takes several calls. */
     private static final int BUFFER_BYTES = 6 * PAGE_BYTES;
 
-    /** Null if the runtime lacks it. It is looked up by name, because javac warns of its package. */
+    /**
+     * Null if the runtime lacks it. It is looked up by name, because javac warns of its package.
+     */
     private static final @Nullable OpenOption DIRECT = findOption();
 
     /** The buffers of all readers, created on demand. Their number limits the reads in flight. */
@@ -30,7 +32,9 @@ final class DirectReader implements PositionalReader {
         this.file = file;
     }
 
-    /** Returns a reader that uses the page cache if the runtime or the file system leaves no choice. */
+    /**
+     * Returns a reader that uses the page cache if the runtime or the file system leaves no choice.
+     */
     static PositionalReader open(Path path) throws IOException {
         try {
             if (DIRECT != null && !PageCache.IS_WINDOWS) {

@@ -1,14 +1,14 @@
 package dev.logkv.engine.table;
 
-import org.jspecify.annotations.Nullable;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.ColdPages;
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locator of an open table: the hash index that maps a key to its newest entry and also acts as

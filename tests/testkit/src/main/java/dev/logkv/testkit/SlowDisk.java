@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file system whose page cache a test controls, on top of a real or simulated one. A page of a
- * table or value is resident once a buffered read has loaded it, until {@link #evictAll} or a {@link
- * #missAtRandom random} eviction. Reads of other pages are disk reads, which can be {@linkplain
- * #hold held}. Thread-safe.
+ * table or value is resident once a buffered read has loaded it, until {@link #evictAll} or a
+ * {@link #missAtRandom random} eviction. Reads of other pages are disk reads, which can be
+ * {@linkplain #hold held}. Thread-safe.
  *
  * <p>It reports no memory by default. Memory is then scarce as soon as a store has a table and its
  * compaction task has run, and the block cache is off, so every read of a table asks this class.
@@ -131,11 +131,14 @@ public final class SlowDisk {
                                     read(
                                             real.path().resolve((String) arguments[0]),
                                             (long) arguments[2],
-                                            (long) arguments[3], false);
+                                            (long) arguments[3],
+                                            false);
                             case "openReader" ->
                                     wrap(
-                                            real.openReader((String) arguments[0], (boolean) arguments[1]),
- real.path().resolve((String) arguments[0]), (boolean) arguments[1]);
+                                            real.openReader(
+                                                    (String) arguments[0], (boolean) arguments[1]),
+                                            real.path().resolve((String) arguments[0]),
+                                            (boolean) arguments[1]);
                             default -> invoke(real, method, arguments);
                         });
     }
@@ -176,8 +179,8 @@ public final class SlowDisk {
         diskReads++;
         awaitRelease();
         if (!isDirect) {
- pages(offset, bytes).forEach(page -> resident.add(new Page(file, page)));
-}
+            pages(offset, bytes).forEach(page -> resident.add(new Page(file, page)));
+        }
         return true;
     }
 

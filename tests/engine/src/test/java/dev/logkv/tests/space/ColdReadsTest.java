@@ -45,13 +45,14 @@ class ColdReadsTest {
     @TempDir private Path directory;
 
     private final SlowDisk disk = new SlowDisk(new DiskFileSystem());
-    private final Resources resources = Resources.own(32 << 20);
+    private Resources resources = Resources.own(32 << 20);
 
     @Test
     void get_coldKey_takesOneReadAndThenNoSystemCall() {
         disk.memory(MEMORY_BYTES);
         try (LogKV db = filled("a", KEYS, SMALL, Compression.NONE)) {
             IntStream.range(0, 100).forEach(n -> db.get(key(n * 10))); // the index
+            disk.evictAll();
             long calls = disk.calls();
             Stats.Cache before = db.stats().cache();
 
@@ -60,10 +61,27 @@ class ColdReadsTest {
             }
 
             Stats.Cache after = db.stats().cache();
-            assertThat(disk.calls() - calls).isOne();
+            assertThat(disk.calls() - calls).as("a residency check and a read").isEqualTo(2);
             assertThat(after.misses() - before.misses()).isOne();
             assertThat(after.hits() - before.hits()).isEqualTo(9);
             assertThat(after.diskReads().count() - before.diskReads().count()).isOne();
+        }
+    }
+
+    @Test
+    void get_blockThatIsReadAgain_entersThePageCacheAtItsSecondRead() {
+        resources = Resources.own(2 << 20);
+        disk.memory(MEMORY_BYTES);
+        try (LogKV db = filled("a", KEYS, SMALL, Compression.NONE)) {
+            disk.evictAll();
+            List<Long> reads = new ArrayList<>();
+            for (int pass = 0; pass < 3; pass++) { // each pass overflows the block cache
+                long before = disk.diskReads();
+                IntStream.range(0, 100).forEach(n -> db.get(key(n * 70)));
+                reads.add(disk.diskReads() - before);
+            }
+            assertThat(reads.get(1)).isGreaterThan(reads.getFirst() / 2);
+            assertThat(reads.getLast()).isLessThan(reads.getFirst() / 4);
         }
     }
 
