@@ -1,10 +1,10 @@
 package dev.logkv.micrometer;
 
-import dev.logkv.Latencies;
 import dev.logkv.Latencies.Latency;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Stats;
+import dev.logkv.micrometer.RecentLatencies.Sample;
 import io.micrometer.core.instrument.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,8 +36,8 @@ final class Figures {
         this.store = store;
         this.clock = clock;
         this.stats = store.stats();
-        this.recent = RecentLatencies.start(store, clock, timer);
-        this.window = recent.sample();
+        this.recent = RecentLatencies.start(store, clock, stats.cache().diskReads(), timer);
+        this.window = recent.sample(stats.cache().diskReads());
         this.askedNanos = clock.monotonicTime();
     }
 
@@ -46,7 +46,7 @@ final class Figures {
         return stats;
     }
 
-    synchronized Latencies latencies() {
+    synchronized Sample latest() {
         ask();
         return window.end();
     }
@@ -70,7 +70,7 @@ final class Figures {
      * Returns a latency percentile over the last one to two minutes, in nanoseconds, or {@code NaN}
      * if there were no operations or the store is closed.
      */
-    synchronized double recent(Function<Latencies, Latency> operation, double percent) {
+    synchronized double recent(Function<Sample, Latency> operation, double percent) {
         ask();
         Latency latency = operation.apply(window.end()).since(operation.apply(window.start()));
         return isClosed || latency.count() == 0 ? Double.NaN : latency.percentile(percent);
@@ -83,12 +83,18 @@ final class Figures {
         }
         askedNanos = now;
         try {
-            window = recent.sample();
-            stats = store.stats();
+            askStats();
+            window = recent.sample(stats.cache().diskReads());
             isClosed = false;
-            isFailing = false;
         } catch (IllegalStateException e) {
             isClosed = true;
+        }
+    }
+
+    private void askStats() {
+        try {
+            stats = store.stats();
+            isFailing = false;
         } catch (LogKVException e) {
             isFailing = true;
         }

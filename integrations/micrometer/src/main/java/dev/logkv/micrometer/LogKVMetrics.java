@@ -8,6 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.TaskStats;
+import dev.logkv.micrometer.RecentLatencies.Sample;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -127,7 +128,13 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         }
 
         List<Meter> bindAll() {
-            OPERATIONS.forEach(this::latency);
+            OPERATIONS.forEach(
+                    (operation, latency) ->
+                            latency(
+                                    "logkv." + operation,
+                                    "Latency of " + operation + " operations",
+                                    latency.compose(Sample::latencies)));
+            cache();
             for (Cause cause : Cause.values()) {
                 stalls(cause);
             }
@@ -205,16 +212,45 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
             return meters;
         }
 
-        private void latency(String operation, Function<Latencies, Latency> latency) {
-            String name = "logkv." + operation;
+        /** Stores that share their cache report the same values. */
+        private void cache() {
+            counter(
+                    "logkv.cache.hits",
+                    null,
+                    "Reads that the block cache has served",
+                    stats -> stats.cache().hits());
+            counter(
+                    "logkv.cache.misses",
+                    null,
+                    "Reads that the block cache has not served",
+                    stats -> stats.cache().misses());
+            gauge(
+                    "logkv.cache",
+                    BaseUnits.BYTES,
+                    "Memory used by the block cache",
+                    stats -> stats.cache().bytes());
+            gauge(
+                    "logkv.cache.max",
+                    BaseUnits.BYTES,
+                    "Capacity of the block cache",
+                    stats -> stats.cache().capacityBytes());
+            gauge(
+                    "logkv.disk.reads.active",
+                    null,
+                    "Disk reads in flight",
+                    stats -> stats.cache().diskReadsInFlight());
+            latency("logkv.disk.reads", "Latency of disk reads for misses", Sample::diskReads);
+        }
+
+        private void latency(String name, String description, Function<Sample, Latency> latency) {
             add(
                     FunctionTimer.builder(
                                     name,
                                     figures,
-                                    _ -> latency.apply(figures.latencies()).count(),
-                                    _ -> latency.apply(figures.latencies()).totalNanos(),
+                                    _ -> latency.apply(figures.latest()).count(),
+                                    _ -> latency.apply(figures.latest()).totalNanos(),
                                     TimeUnit.NANOSECONDS)
-                            .description("Latency of " + operation + " operations")
+                            .description(description)
                             .tags(tags)
                             .register(registry));
             for (double phi : PERCENTILES) {
@@ -232,7 +268,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         }
 
         private void stalls(Cause cause) {
-            Function<Figures, Stalls> stalls = from -> from.latencies().stalls(cause);
+            Function<Figures, Stalls> stalls = from -> from.latest().latencies().stalls(cause);
             add(
                     FunctionTimer.builder(
                                     "logkv.stalls",
@@ -268,7 +304,10 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         }
 
         private void counter(
-                String name, String unit, String description, ToDoubleFunction<Stats> value) {
+                String name,
+                @Nullable String unit,
+                String description,
+                ToDoubleFunction<Stats> value) {
             add(
                     FunctionCounter.builder(
                                     name, figures, _ -> value.applyAsDouble(figures.stats()))

@@ -1,7 +1,9 @@
 package dev.logkv.micrometer;
 
 import dev.logkv.Latencies;
+import dev.logkv.Latencies.Latency;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import io.micrometer.core.instrument.Clock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -33,7 +35,8 @@ final class RecentLatencies {
      */
     private static final long SPACING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private record Sample(long nanos, Latencies latencies) {}
+    /** The cumulative latencies at a point in time. */
+    record Sample(long nanos, Latencies latencies, Latency diskReads) {}
 
     private final LogKV store;
     private final Clock clock;
@@ -47,9 +50,10 @@ final class RecentLatencies {
     }
 
     /** Samples until the store is closed or the result is garbage collected. */
-    static RecentLatencies start(LogKV store, Clock clock, Consumer<Runnable> timer) {
+    static RecentLatencies start(
+            LogKV store, Clock clock, Latency diskReads, Consumer<Runnable> timer) {
         var recent = new RecentLatencies(store, clock);
-        recent.sample();
+        recent.sample(diskReads);
         schedule(new WeakReference<>(recent), timer);
         return recent;
     }
@@ -60,7 +64,8 @@ final class RecentLatencies {
                     RecentLatencies recent = held.get();
                     try {
                         if (recent != null) {
-                            recent.sample(0); // always retained, to bound the gaps
+                            recent.sample(
+                                    recent.diskReads(), 0); // always retained, to bound the gaps
                             schedule(held, timer);
                         }
                     } catch (IllegalStateException closed) {
@@ -74,27 +79,37 @@ final class RecentLatencies {
      *
      * @param start at most two minutes old
      */
-    record Window(Latencies start, Latencies end) {}
+    record Window(Sample start, Sample end) {}
 
     /**
      * Returns the window that ends now.
      *
+     * @param diskReads from the store's statistics, which the caller has just read
      * @throws IllegalStateException if the store is closed
      */
-    Window sample() {
-        return sample(SPACING_NANOS);
+    Window sample(Latency diskReads) {
+        return sample(diskReads, SPACING_NANOS);
+    }
+
+    /** A store that cannot report its statistics is taken to have made no further reads. */
+    private synchronized Latency diskReads() {
+        try {
+            return store.stats().cache().diskReads();
+        } catch (LogKVException _) {
+            return samples.getLast().diskReads();
+        }
     }
 
     /** Takes a sample, and retains it if the previous one is at least {@code spacingNanos} old. */
-    private synchronized Window sample(long spacingNanos) {
+    private synchronized Window sample(Latency diskReads, long spacingNanos) {
         long now = clock.monotonicTime();
-        Latencies latencies = store.latencies();
+        var sample = new Sample(now, store.latencies(), diskReads);
         if (samples.isEmpty() || now - samples.getLast().nanos() >= spacingNanos) {
-            samples.addLast(new Sample(now, latencies));
+            samples.addLast(sample);
         }
         while (now - samples.getFirst().nanos() >= WINDOW_NANOS) {
             samples.removeFirst();
         }
-        return new Window(samples.getFirst().latencies(), latencies);
+        return new Window(samples.getFirst(), sample);
     }
 }

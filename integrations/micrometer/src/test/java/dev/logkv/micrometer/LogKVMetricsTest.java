@@ -80,6 +80,21 @@ class LogKVMetricsTest {
     }
 
     @Test
+    void cacheMeters_areThoseOfTheStats() {
+        metrics.bindTo(registry);
+        var cache = db.stats().cache();
+
+        assertThat(registry.get("logkv.cache.hits").functionCounter().count())
+                .isEqualTo(cache.hits());
+        assertThat(registry.get("logkv.cache.misses").functionCounter().count())
+                .isEqualTo(cache.misses());
+        assertThat(gauge("logkv.cache")).isBetween(0.0, gauge("logkv.cache.max"));
+        assertThat(gauge("logkv.disk.reads.active")).isZero();
+        assertThat(timer("logkv.disk.reads").count()).isEqualTo(cache.diskReads().count());
+        assertThat(registry.get("logkv.disk.reads.percentile").timeGauges()).hasSize(3);
+    }
+
+    @Test
     void bindTo_allMeters_haveTheTags() {
         metrics.bindTo(registry);
 

@@ -3,6 +3,7 @@ package dev.logkv.server.control;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.REPORTS_STATISTICS;
 
+import dev.logkv.Latencies.Latency;
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.server.command.Call;
@@ -269,10 +270,24 @@ public final class InfoCommand {
             written += stats.tree().appendedBytes() * stats.tree().writeAmplification();
         }
         report.addDecimal("store_write_amplification", appended == 0 ? 0 : written / appended);
+        cache(report, Stores.cache(all));
         CompactionStatus compaction = deployment.compactions().status();
         report.add("manual_compaction_state", compaction.state().label());
         CompactionCommands.numbers(compaction)
                 .forEach((name, number) -> report.add("manual_compaction_" + name, number));
+    }
+
+    private static void cache(Report report, Stats.Cache cache) {
+        Latency reads = cache.diskReads();
+        report.add("store_cache_hits", cache.hits());
+        report.add("store_cache_misses", cache.misses());
+        report.add("store_cache_bytes", cache.bytes());
+        report.add("store_cache_capacity_bytes", cache.capacityBytes());
+        report.add("store_disk_reads", reads.count());
+        report.add("store_disk_reads_in_flight", cache.diskReadsInFlight());
+        report.add("store_disk_read_usec", reads.totalNanos() / 1000);
+        report.add("store_disk_read_p50_usec", reads.percentile(50) / 1000);
+        report.add("store_disk_read_p99_usec", reads.percentile(99) / 1000);
     }
 
     private void keyspace(Call call, Report report) {

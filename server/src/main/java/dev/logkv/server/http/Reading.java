@@ -72,6 +72,12 @@ record Reading(Statistics statistics, List<Stats> stores, @Nullable Topology top
             case COMPACTED_BYTES -> sum(stats -> stats.tree().mergeWrittenBytes());
             case THROTTLED_SECONDS -> sum(stats -> stats.tree().pausedMicros()) / 1e6;
             case STALLED_SECONDS -> sum(stats -> stats.tree().stoppedMicros()) / 1e6;
+            case CACHE_HITS -> (double) Stores.cache(stores).hits();
+            case CACHE_MISSES -> (double) Stores.cache(stores).misses();
+            case DISK_READS -> (double) Stores.cache(stores).diskReads().count();
+            case DISK_READ_SECONDS -> (double) Stores.cache(stores).diskReads().totalNanos() / 1e9;
+            case DISK_READS_IN_FLIGHT -> Stores.cache(stores).diskReadsInFlight();
+            case PARKED_CLIENTS -> (double) statistics.get(Gauge.PARKED_CLIENTS);
             case LOOP_DELAY_SECONDS -> 0;
             case CLIENTS -> (double) statistics.get(Gauge.CONNECTED_CLIENTS);
             case BLOCKED_CLIENTS -> (double) statistics.get(Gauge.BLOCKED_CLIENTS);

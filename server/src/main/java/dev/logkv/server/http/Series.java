@@ -29,6 +29,17 @@ enum Series {
     COMPACTED(Quantity.COMPACTED_BYTES),
     THROTTLED(Quantity.THROTTLED_SECONDS),
     STALLED(Quantity.STALLED_SECONDS),
+    CACHE_HITS(Quantity.CACHE_HITS),
+    CACHE_MISSES(Quantity.CACHE_MISSES),
+    DISK_READS(Quantity.DISK_READS),
+    DISK_READS_IN_FLIGHT(Quantity.DISK_READS_IN_FLIGHT),
+    PARKED_CLIENTS(Quantity.PARKED_CLIENTS),
+    DISK_READ_MEAN(
+            interval ->
+                    interval.get(Quantity.DISK_READS) == 0
+                            ? Double.NaN
+                            : interval.get(Quantity.DISK_READ_SECONDS)
+                                    / interval.get(Quantity.DISK_READS)),
     LAG(Quantity.LAG_ENTRIES),
     OWN_LAG(Quantity.OWN_LAG_ENTRIES);
 

@@ -1,5 +1,6 @@
 package dev.logkv.server.node;
 
+import dev.logkv.Latencies.Latency;
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
 import dev.logkv.server.keyspace.Database;
@@ -54,6 +55,13 @@ public final class Stores {
         return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
                 .database(0)
                 .counts();
+    }
+
+    /** Returns the block cache of a server's stores, which all share one. */
+    public static Stats.Cache cache(List<Stats> stores) {
+        return stores.isEmpty()
+                ? new Stats.Cache(0, 0, 0, 0, 0, new Latency(0, 0, 0, List.of()))
+                : stores.getFirst().cache();
     }
 
     /** Returns the {@link Stats.TreeStats#compressionRatio} of several stores together. */

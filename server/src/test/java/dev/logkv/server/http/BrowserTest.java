@@ -101,7 +101,7 @@ class BrowserTest {
 
         for (String scheme : List.of("light", "dark")) {
             browser.emulate(1280, scheme);
-            browser.await(DRAWN_CHARTS + " === 9");
+            browser.await(DRAWN_CHARTS + " === 11");
         }
         browser.evaluate("document.querySelector('[value=day]').click()");
         awaitText("#charts", "The first point takes 4");

@@ -63,6 +63,25 @@ const CHARTS = [
     lines: { loop_delay: 'Delay' },
   },
   {
+    title: 'Block cache',
+    note: 'Per second, for cold or compressed data',
+    unit: RATE,
+    lines: { cache_hits: 'Hits', cache_misses: 'Misses', disk_reads: 'Disk reads' },
+  },
+  {
+    title: 'Disk reads',
+    note: 'At the same time',
+    unit: COUNT,
+    lines: { disk_reads_in_flight: 'In flight', parked_clients: 'Parked clients' },
+  },
+  {
+    title: 'Disk read latency',
+    note: 'One block or value',
+    unit: LATENCY,
+    lines: { disk_read_mean: 'Mean' },
+    empty: 'No disk reads',
+  },
+  {
     title: 'Replication lag',
     note: 'Log entries behind the leader',
     unit: COUNT,
