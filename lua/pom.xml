@@ -33,6 +33,11 @@
             <classifier>natives-desktop</classifier>
             <scope>runtime</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -15,7 +15,8 @@
  * dev.logkv.server.connection.ClientState.Waiting}. If the request has not run, the client keeps it
  * as pending, and it is admitted again when the wait ends. The state carries the action that makes
  * the waited-for class forget the client, so a disconnect needs no list of those classes. A new
- * kind of wait needs only a new reason.
+ * kind of wait needs only a new reason. A client that only waits for the disk is not blocked: it is
+ * slowed down like a running one, instead of being read up to its limit.
  *
  * <p><b>Why a reply may leave.</b> Commands read the writes of earlier commands of their round,
  * which are not committed yet. The outbox therefore holds all output of a round until its commit

@@ -3,10 +3,10 @@
  * node of a cluster has one for each replica, and a <i>home</i> lane without data. A {@link
  * dev.logkv.server.lane.Backend} makes a lane standalone or replicated.
  *
- * <p><b>Threads.</b> All lanes run on the event loop, so nothing here takes a lock. A lane has its
- * own keyspace, dispatcher, watches, blocked clients and outbox. What it shares with others is in
- * {@code node}, or in a few counters. It reaches another lane in three ways, which would become
- * messages if lanes had threads: it wakes a client or submits a job, it releases a client's
+ * <p><b>Threads.</b> All lanes run on the event loop, and only {@code Loaders} takes a lock. A lane
+ * has its own keyspace, dispatcher, watches, blocked clients and outbox. What it shares with others
+ * is in {@code node}, or in a few counters. It reaches another lane in three ways, which would
+ * become messages if lanes had threads: it wakes a client or submits a job, it releases a client's
  * watches, and it appends an invalidation to the outbox that has the client's replies. A commit may
  * complete on any thread, and continues on the loop. Other lanes run their rounds meanwhile.
  *
@@ -42,5 +42,44 @@
  * On a replica the entry may still be applied later, without any events. The lane then
  * <i>distrusts</i> its data: all its watches become dirty, and client-side caches are invalidated.
  * It does the same when a leadership ends.
+ *
+ * <p><b>Disk reads: park, rehearse, retry.</b> The method is H-Store's anti-caching (DeBrabant et
+ * al., VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the
+ * disk throws {@link dev.logkv.CacheMiss} instead.
+ *
+ * <ol>
+ *   <li>The savepoint undoes the request, its client <i>parks</i> ({@code Parking}), and the round
+ *       continues. The client's earlier replies leave with that round.
+ *   <li>{@code Loaders} read the missing block, or <i>rehearse</i> the command: they run its
+ *       handler on a private keyspace and discard all output ({@code Rehearsals}). In parallel,
+ *       they do the same for the request's other keys, the other commands of its transaction, and
+ *       the next requests of its pipeline ({@code Prefetch}).
+ *   <li>The request is admitted again, like one that has waited for a pause. It is checked against
+ *       the current user, leader and watches, and runs from the start.
+ * </ol>
+ *
+ * <p>Only immutable blocks cross threads, never a result. A request thus takes effect in the one
+ * attempt that completes, as if it had arrived then. There are no key locks, a stale or wrong
+ * rehearsal costs only time, and Raft sees nothing of this. An undone attempt must leave no trace:
+ * {@code EXEC} restores its transaction and watches, and {@code Tally} holds the statistics of
+ * nested commands back. All attempts share a random seed, or {@code SPOP} would favor cached
+ * members. Scripts are not rehearsed, because there is one interpreter; the command that has missed
+ * is, so a script parks once for each read that its declared keys do not cover.
+ *
+ * <p>What cannot park reads <i>inline</i>, on the event loop, and is counted for {@code INFO}:
+ *
+ * <ul>
+ *   <li>a request that has parked too often, or reads more than a rehearsal may, such as {@code
+ *       KEYS} on a large store. This bounds starvation, and reports a read that fails;
+ *   <li>the rest of a transaction after a command that is not {@linkplain
+ *       dev.logkv.server.command.Command#isRepeatable repeatable}, such as {@code SCRIPT FLUSH};
+ *   <li>a blocked command that resumes, since no other command may come between the push and the
+ *       pop, and the check of watched keys after {@code SWAPDB}.
+ * </ul>
+ *
+ * <p><b>Write stalls.</b> A commit that waited for the store would stop the reads too. A standalone
+ * lane therefore asks its committer before each round, and {@code node.Pause} holds the writers
+ * back for as long as the store says. On a replica, a stall delays only that shard, but also its
+ * reads, since they are confirmed through the same log.
  */
 package dev.logkv.server.lane;

@@ -7,6 +7,7 @@ import dev.logkv.Options;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.Comparison.Mismatch;
+import dev.logkv.server.testing.MissingDisk;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.RespClient.Aggregate;
 import java.io.IOException;
@@ -39,6 +40,7 @@ class RedisDifferentialTest {
 
     private final Workload workload = new Workload(SEED);
     private final Set<String> succeeded = new TreeSet<>();
+    private final MissingDisk disk = new MissingDisk();
     private long step;
 
     @TempDir private Path directory;
@@ -60,6 +62,7 @@ class RedisDifferentialTest {
                 }
             }
         }
+        disk.report();
         System.out.println(
                 String.format(
                         Locale.ROOT,
@@ -113,7 +116,7 @@ class RedisDifferentialTest {
     }
 
     private LogKV open() {
-        return LogKV.open(
+        return disk.open(
                 directory.resolve("store"),
                 Options.builder().memoryBudget(1 << 20).segmentBytes(1 << 20).build());
     }

@@ -2,8 +2,11 @@ package dev.logkv.server.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.testing.MissingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +50,7 @@ public final class SuiteComparison {
     private final Path directory;
     private final RedisSuite suite;
     private final ServerOptions options;
+    private final MissingDisk disk = new MissingDisk();
     private final List<Failure> listed;
     private final List<String> problems = new ArrayList<>();
 
@@ -79,6 +83,7 @@ public final class SuiteComparison {
             total = total.plus(tally);
         }
         System.out.print(table.append(total.row("total")));
+        disk.report();
         assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
         assertThat(listed).extracting(Failure::unit).isSubsetOf(known);
         assertThat(total.percent()).isGreaterThanOrEqualTo(passedPercentMin);
@@ -91,7 +96,12 @@ public final class SuiteComparison {
         }
         assertThat(reference.log()).as("%s on Redis", unit).contains("The End");
         RedisSuite.Run run;
-        try (var server = LogKVServer.start(directory.resolve(unit.replace('/', '-')), options)) {
+        Path path = directory.resolve(unit.replace('/', '-'));
+        try (LogKV store = MissingDisk.isEnabled() ? disk.open(path, Options.defaults()) : null;
+                var server =
+                        store == null
+                                ? LogKVServer.start(path, options)
+                                : LogKVServer.start(store, options)) {
             run = suite.run(unit, server.address());
         }
         List<String> failed = minus(reference.passed(), run.passed());

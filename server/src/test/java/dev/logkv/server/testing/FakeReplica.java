@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.build.ColdStore;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
@@ -19,7 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A replica in memory, whose leadership and commits a test controls. */
 public final class FakeReplica implements Replica {
     private final int shard;
-    private final LogKV store = DecoratedServer.newShard();
+    private volatile CompletableFuture<Boolean> reads = CompletableFuture.completedFuture(true);
+    private final LogKV store =
+            ColdStore.of(
+                    ColdStore.ifEnabled(DecoratedServer.newShard()),
+                    () -> !reads.isDone(),
+                    () -> reads.join());
     private final Committer committer = new StoreCommitter(store, Durability.BUFFERED);
     private final BlockingQueue<HeldCommit> held = new LinkedBlockingQueue<>();
     private final AtomicLong epoch = new AtomicLong();
@@ -40,6 +46,15 @@ public final class FakeReplica implements Replica {
 
     public void setAppliedMillis(long millis) {
         appliedMillis = millis;
+    }
+
+    /** Makes all reads miss the cache, and their loads wait for {@link #releaseReads}. */
+    public void holdReads() {
+        reads = new CompletableFuture<>();
+    }
+
+    public void releaseReads() {
+        reads.complete(true);
     }
 
     /** Makes the next commit wait for the test, which gets it from {@link #awaitCommit}. */

@@ -6,6 +6,7 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.build.ColdStore;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.time.Instant;
@@ -137,7 +138,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
         ServerOptions.Builder options =
                 ServerOptions.builder().port(0).clock(() -> Instant.ofEpochMilli(millis.get()));
         settings.accept(options.ioThreads(IO_THREADS));
-        server = LogKVServer.start(store, options.build());
+        server = LogKVServer.start(ColdStore.ifEnabled(store), options.build());
         client = connect();
     }
 

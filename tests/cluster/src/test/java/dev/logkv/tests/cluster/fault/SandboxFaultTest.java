@@ -3,6 +3,7 @@ package dev.logkv.tests.cluster.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.ColdStore;
 import dev.logkv.tests.cluster.harness.Await;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ class SandboxFaultTest {
                                 "-Xmx1g",
                                 "-XX:-UsePerfData",
                                 "-XX:+EnableDynamicAgentLoading",
+                                "-Dlogkv.misses=" + ColdStore.SHARE,
                                 Await.timeoutOption()),
                         arguments.toArray(String[]::new))) {
             for (String line; (line = run.line()) != null; ) {

@@ -3,6 +3,7 @@ package dev.logkv.tests.cluster.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.ColdStore;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,7 @@ final class NodeCommand {
 
     static List<String> of(List<String> jvmOptions, List<String> arguments) {
         var options = new ArrayList<>(OPTIONS);
+        options.add("-Dlogkv.misses=" + ColdStore.SHARE);
         options.addAll(cacheOptions);
         options.addAll(jvmOptions);
         return ChildJvm.command(

@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.logkv.build.ColdStore;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.io.BufferedReader;
@@ -62,6 +63,9 @@ public final class NodeMain {
         for (int i = 1; i < arguments.length; i++) {
             String[] setting = arguments[i].split("=", 2);
             configure(options, setting[0], setting[1]);
+        }
+        if (ColdStore.SHARE > 0) {
+            SeededBug.installProvider();
         }
         LogKVServer server = LogKVServer.start(Path.of(arguments[0]), options.build());
         Runtime.getRuntime().addShutdownHook(new Thread(server::close));

@@ -1,5 +1,7 @@
 package dev.logkv.tests.cluster.harness;
 
+import dev.logkv.LogKV;
+import dev.logkv.build.ColdStore;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.Effects;
@@ -18,11 +20,13 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
  * A bug that the history checker must find. A node with the setting {@code bug} runs the real
- * cluster module behind a provider that decorates its replicas.
+ * cluster module behind a provider that decorates its replicas. So does one whose reads miss the
+ * cache at random, with {@code -Dlogkv.misses}.
  */
 public enum SeededBug {
     /** A write is acknowledged if its commit has not succeeded within a short time. */
@@ -51,9 +55,13 @@ public enum SeededBug {
 
     abstract CompletableFuture<Void> commit(Replica replica, Effects effects);
 
-    /** Makes the service loader of the current thread find {@link Provider}. */
     void install() {
         installed = this;
+        installProvider();
+    }
+
+    /** Makes the service loader of the current thread find {@link Provider}. */
+    static void installProvider() {
         ClassLoader loader =
                 new ClassLoader(SeededBug.class.getClassLoader()) {
                     @Override
@@ -77,7 +85,8 @@ public enum SeededBug {
                                 return switch (method.getName()) {
                                     case "equals" -> proxy == arguments[0];
                                     case String name when methods.containsKey(name) ->
-                                            methods.get(name).apply(arguments[0]);
+                                            methods.get(name)
+                                                    .apply(arguments == null ? null : arguments[0]);
                                     default -> method.invoke(target, arguments);
                                 };
                             } catch (InvocationTargetException e) {
@@ -123,10 +132,19 @@ public enum SeededBug {
         }
 
         private Replica decorate(Replica replica) {
+            return decorated.computeIfAbsent(replica, Provider::newDecorator);
+        }
+
+        private static Replica newDecorator(Replica replica) {
             Function<Object, Object> commit =
-                    effects -> installed.commit(replica, (Effects) effects);
-            return decorated.computeIfAbsent(
-                    replica, _ -> intercept(Replica.class, replica, Map.of("commit", commit)));
+                    effects ->
+                            installed == null
+                                    ? replica.commit((Effects) effects)
+                                    : installed.commit(replica, (Effects) effects);
+            // A load takes a while, so that faults find requests that are parked.
+            LogKV store =
+                    ColdStore.ifEnabled(replica.store(), () -> LockSupport.parkNanos(2_000_000));
+            return intercept(Replica.class, replica, Map.of("commit", commit, "store", _ -> store));
         }
     }
 }

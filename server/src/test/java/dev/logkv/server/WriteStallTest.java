@@ -1,0 +1,70 @@
+package dev.logkv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.testing.RespClient;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the requests that arrive while the store asks for writes to be withheld. */
+@Timeout(120)
+class WriteStallTest {
+    private volatile boolean isStalled;
+
+    @Test
+    void stall_holdsWritersInOrderAndServesReaders() {
+        try (LogKV store = LogKV.inMemory();
+                var server =
+                        LogKVServer.start(
+                                store, ServerOptions.builder().port(0).build(), Stalling::new);
+                var reader = new RespClient(server.address());
+                var writer = new RespClient(server.address())) {
+            writer.run("SET k 1");
+            isStalled = true;
+
+            writer.send("GET", "k").send("INCR", "k").send("GET", "k");
+
+            assertThat(writer.read()).isEqualTo("1");
+            assertThat(reader.run("CLIENT UNPAUSE")).isEqualTo("+OK");
+            assertThat(reader.run("GET k")).isEqualTo("1");
+            assertThat(reader.run("PUBLISH c m")).isEqualTo(":0");
+            assertThat(reader.run("INFO clients"))
+                    .contains("parked_clients:1\r", "blocked_clients:0\r");
+            isStalled = false;
+            assertThat(List.of(writer.read(), writer.read())).containsExactly(":2", "2");
+        }
+    }
+
+    private final class Stalling implements Committer {
+        private final Committer real;
+
+        Stalling(Committer real) {
+            this.real = real;
+        }
+
+        @Override
+        public long writeDelayMillis() {
+            return isStalled ? 1 : 0;
+        }
+
+        @Override
+        public long bytesMax() {
+            return real.bytesMax();
+        }
+
+        @Override
+        public boolean hasRoomFor(long bytes) {
+            return real.hasRoomFor(bytes);
+        }
+
+        @Override
+        public CompletableFuture<Void> commit(Effects effects) {
+            return real.commit(effects);
+        }
+    }
+}
