@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param to upper bound, exclusive, or null for none
  * @param reversed whether the greatest key comes first
  */
-@SuppressWarnings(
-        "ArrayRecordComponent") // never compared; only passed from the scan to its sources
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode use the arrays' contents
 public record KeyRange(int bucket, byte @Nullable [] from, byte @Nullable [] to, boolean reversed) {
 
     /** Converts a public {@link Range}, ignoring its limit. */
@@ -37,5 +36,29 @@ public record KeyRange(int bucket, byte @Nullable [] from, byte @Nullable [] to,
         return place.bucket() == bucket
                 && (from == null || Arrays.compareUnsigned(place.key(), from) >= 0)
                 && (to == null || Arrays.compareUnsigned(place.key(), to) < 0);
+    }
+
+    /** Returns whether the key of an operation is within the bounds. */
+    public boolean contains(Operation key) {
+        return key.bucket() == bucket
+                && (from == null
+                        || Keys.compare(key.bytes(), key.keyOffset(), key.keyBytes(), from) >= 0)
+                && (to == null
+                        || Keys.compare(key.bytes(), key.keyOffset(), key.keyBytes(), to) < 0);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof KeyRange that
+                && bucket == that.bucket
+                && reversed == that.reversed
+                && Arrays.equals(from, that.from)
+                && Arrays.equals(to, that.to);
+    }
+
+    /** Hashes only the bound at which the scan starts. */
+    @Override
+    public int hashCode() {
+        return 31 * (2 * bucket + (reversed ? 1 : 0)) + Arrays.hashCode(reversed ? to : from);
     }
 }

@@ -98,6 +98,7 @@ final class BucketOrder {
         if (size > 0) {
             EntryTable entries = entrySource.get();
             numbers = size == numbers.length ? numbers : Arrays.copyOf(numbers, size);
+            entries.verifyKeysOnce(numbers);
             TreeUpdate update = new TreeUpdate(entries, EntrySorter.sort(entries, numbers));
             root = update.applyTo(root);
             MappedReads.settle(); // an order made from unreadable keys must not be kept

@@ -29,6 +29,9 @@ final class EntryTable {
     private final MemorySegment entries;
     private final Operation probe = new Operation();
 
+    /** The keys of the reader's bucket are verified from this entry on. */
+    private int verifiedFrom = Integer.MAX_VALUE;
+
     /**
      * @param verifier verifies each operation that is read; null to trust the log
      */
@@ -64,9 +67,21 @@ final class EntryTable {
 
     /** Verifies an operation, if there is a verifier. */
     void verify(int number, boolean withValue) {
-        if (verifier != null) {
+        if (verifier != null && (withValue || number < verifiedFrom)) {
             verifier.verify(number, this::offsetOf, withValue);
         }
+    }
+
+    /**
+     * Verifies some keys now, in log order, instead of each time that a sort reads them.
+     *
+     * @param numbers ascending; the caller reads no other entry after the first of them
+     */
+    void verifyKeysOnce(int[] numbers) {
+        for (int number : numbers) {
+            verify(number, false);
+        }
+        verifiedFrom = numbers[0];
     }
 
     private long offsetOf(int number) {

@@ -84,7 +84,12 @@ final class LiveEntries {
             SkipHints hints,
             Gaps gaps,
             long hashSeed,
-            boolean verifies) {}
+            boolean verifies) {
+
+        Reader withoutGaps() {
+            return new Reader(view, visible, nowMillis, hints, Gaps.NONE, hashSeed, verifies);
+        }
+    }
 
     /**
      * Creates the iterator.
@@ -134,6 +139,35 @@ final class LiveEntries {
                                 Long.MAX_VALUE,
                                 nowMillis,
                                 start);
+    }
+
+    /** Opens a source for each memtable and sorted run of the reader's view. */
+    static LiveEntries open(Reader reader, KeyRange keys, Overlay overlay) {
+        View view = reader.view();
+        long visible = reader.visible();
+        boolean verifies = reader.verifies();
+        BucketKey from = keys.first();
+        BucketKey to = keys.end();
+        ScanDeletions deletions = new ScanDeletions(view, visible, keys.reversed());
+        int memtables = view.memtables.length;
+        @Nullable SkippingCursor[] sources = new SkippingCursor[memtables + view.runs.length];
+        int count = from.compareTo(to) < 0 ? sources.length : 0;
+        for (int i = 0; i < count; i++) {
+            int source = i;
+            if (i < memtables) {
+                sources[i] = view.memtables[i].scan(keys, visible, view.verifier(i, verifies));
+            } else if (view.runs[i - memtables].sequenceMin() <= visible) {
+                sources[i] =
+                        new TableRunCursor(
+                                view.runs[i - memtables],
+                                from,
+                                to,
+                                keys.reversed(),
+                                verifies,
+                                lost -> deletions.hideAll(lost, source, overlay.hidden()));
+            }
+        }
+        return new LiveEntries(reader, keys, sources, deletions, overlay);
     }
 
     private BucketKey start() {

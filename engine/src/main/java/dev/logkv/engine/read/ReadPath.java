@@ -6,7 +6,6 @@ import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.SkippingCursor;
@@ -427,31 +426,21 @@ public final class ReadPath {
             }
             settle(view);
             long visible = visible(sequence);
-            BucketKey from = keys.first();
-            BucketKey to = keys.end();
-            ScanDeletions deletions = new ScanDeletions(view, visible, keys.reversed());
-            int memtables = view.memtables.length;
-            @Nullable SkippingCursor[] sources = new SkippingCursor[memtables + view.runs.length];
-            int count = from.compareTo(to) < 0 ? sources.length : 0;
-            for (int i = 0; i < count; i++) {
-                int source = i;
-                if (i < memtables) {
-                    sources[i] = view.memtables[i].scan(keys, visible, view.verifier(i, verifies));
-                } else if (view.runs[i - memtables].sequenceMin() <= visible) {
-                    sources[i] =
-                            new TableRunCursor(
-                                    view.runs[i - memtables],
-                                    from,
-                                    to,
-                                    keys.reversed(),
-                                    verifies,
-                                    lost -> deletions.hideAll(lost, source, overlay.hidden()));
-                }
-            }
             var reader =
                     new LiveEntries.Reader(
                             view, visible, nowMillis, hints, gaps, hashSeed, verifies);
-            LiveEntries entries = new LiveEntries(reader, keys, sources, deletions, overlay);
+            // Without gaps, scans are cheap enough. A verifying reader checks its entries each
+            // time.
+            boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
+            RangeHead head = usesCache ? view.heads.find(reader, keys, limit) : null;
+            LiveEntries entries;
+            if (head == null) {
+                entries = LiveEntries.open(reader, keys, overlay);
+            } else {
+                SkippingCursor[] sources = {head.cursor((int) limit)};
+                var deletions = new ScanDeletions(view, visible, keys.reversed());
+                entries = new LiveEntries(reader.withoutGaps(), keys, sources, deletions, overlay);
+            }
             settle(view);
             return new StoreCursor(
                     entries,

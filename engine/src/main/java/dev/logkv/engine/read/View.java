@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable set of memtables and sorted runs that a read uses, newest first, like RocksDB's
- * {@code SuperVersion}. Only its pin count changes.
+ * {@code SuperVersion}. Only its pin count and its cache change.
  *
  * <p>A long-lived reader, such as a cursor or a zero-copy read, pins the view so that nothing in it
  * is released. {@link PointReads} are counted instead.
@@ -39,6 +39,8 @@ public final class View {
 
     /** Shared with the store's earlier and later views. */
     final SkipHints hints;
+
+    final HeadCache heads = new HeadCache();
 
     /** Null in a writable store. */
     final @Nullable RecycleGuard guard;

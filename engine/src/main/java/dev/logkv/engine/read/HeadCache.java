@@ -1,0 +1,125 @@
+package dev.logkv.engine.read;
+
+import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.memtable.Memtable;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view's cache of the first entries of the ranges that are scanned again and again, such as a
+ * queue or a ranking. Such a scan applies the few writes since the previous one to a {@link
+ * RangeHead}, instead of sorting them into the memtable's tree, seeking in every source and
+ * skipping the dead keys.
+ *
+ * <p>Thread-safe. A slot is immutable and a fact about the view, so a lost update is harmless.
+ */
+final class HeadCache {
+
+    private static final int SLOT_BITS = 6;
+
+    /** The greatest limit of a scan that is cached, which leaves room to read ahead. */
+    private static final int LIMIT_MAX = RangeHead.ENTRIES_MAX / 2;
+
+    /** With more writes between two scans, applying them costs about as much as a seek. */
+    private static final int WRITES_MAX = 64;
+
+    /** The close scans that precede the reading of a head, so that failed attempts cost little. */
+    private static final int SCANS_MIN = 32;
+
+    /** A head is read again after this many writes, so that no scan has very many to sort. */
+    private static final int UNSORTED_MAX = 4096;
+
+    private sealed interface Slot {
+        KeyRange range();
+
+        /** Returns the sequence number of the last scan. */
+        long sequence();
+    }
+
+    private record Candidate(KeyRange range, long sequence, int scans) implements Slot {}
+
+    /**
+     * @param readSequence when the head was read from the sources
+     * @param readCount how many entries were asked for then
+     */
+    private record Cached(
+            KeyRange range, long sequence, RangeHead head, long readSequence, int readCount)
+            implements Slot {}
+
+    private final AtomicReferenceArray<@Nullable Slot> slots =
+            new AtomicReferenceArray<>(1 << SLOT_BITS);
+
+    /** Notes a scan, and returns a head with its entries if the cache can provide them. */
+    @Nullable RangeHead find(LiveEntries.Reader reader, KeyRange range, long limit) {
+        // Around a roll or a bulk load, the latest writes may not be in the active memtable.
+        Memtable active = reader.view().active();
+        boolean applies =
+                limit > 0
+                        && limit <= LIMIT_MAX
+                        && reader.visible() >= active.firstSequence() - 1
+                        && reader.visible() <= active.lastSequence();
+        return applies ? headOf(reader, range, (int) limit) : null;
+    }
+
+    private @Nullable RangeHead headOf(LiveEntries.Reader reader, KeyRange range, int limit) {
+        int index = (range.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);
+        Slot old = slots.getAcquire(index);
+        long writes =
+                old != null && old.range().equals(range)
+                        ? reader.visible() - old.sequence()
+                        : Long.MAX_VALUE;
+        if (writes < 0) {
+            return null; // a snapshot, or a reader that was overtaken
+        }
+        Slot next = old != null && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
+        if (next != old || next == null) {
+            ReadPath.settle(reader.view()); // a head made from unreadable keys must not be kept
+            slots.setRelease(
+                    index, next == null ? new Candidate(range, reader.visible(), 1) : next);
+        }
+        return next instanceof Cached cached ? cached.head() : null;
+    }
+
+    /** Returns the slot after another close scan, or null to start over. */
+    private static @Nullable Slot advance(Slot slot, LiveEntries.Reader reader, int limit) {
+        return switch (slot) {
+            case Candidate(KeyRange range, long _, int scans) when scans < SCANS_MIN ->
+                    new Candidate(range, reader.visible(), scans + 1);
+            case Candidate candidate -> read(reader, candidate.range(), limit, limit);
+            case Cached cached -> update(cached, reader, limit);
+        };
+    }
+
+    private static @Nullable Cached update(Cached cached, LiveEntries.Reader reader, int limit) {
+        long visible = reader.visible();
+        RangeHead head =
+                cached.head()
+                        .advancedTo(reader.view().active(), visible, reader.nowMillis(), limit);
+        if (head == null) {
+            return null;
+        }
+        if (!head.satisfies(limit) || visible - cached.readSequence() > UNSORTED_MAX) {
+            // Doubling keeps the entries that were read in vain below those that were used.
+            int count = Math.clamp(2L * cached.readCount(), limit, RangeHead.ENTRIES_MAX);
+            return read(reader, cached.range(), count, limit);
+        }
+        return head == cached.head()
+                ? cached
+                : new Cached(
+                        cached.range(), visible, head, cached.readSequence(), cached.readCount());
+    }
+
+    private static @Nullable Cached read(
+            LiveEntries.Reader reader, KeyRange range, int count, int limit) {
+        try {
+            RangeHead head = RangeHead.read(reader, range, count);
+            ReadPath.settle(reader.view());
+            return head == null || !head.satisfies(limit)
+                    ? null
+                    : new Cached(range, reader.visible(), head, reader.visible(), count);
+        } catch (RuntimeException | InternalError _) {
+            // It may lie beyond the limit. If not, the ordinary scan meets it again and reports it.
+            return null;
+        }
+    }
+}
