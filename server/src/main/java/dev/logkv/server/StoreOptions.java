@@ -25,8 +25,16 @@ record StoreOptions(
     /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
+    /**
+     * Three log segments are in use during writes. In a small container, larger ones would displace
+     * the indexes from the page cache.
+     */
+    private static final int SEGMENT_PART_OF_MEMORY = 4;
+
     Options.Builder forEngine() {
+        long segmentBytes = Math.ceilDiv(memoryBytes / SEGMENT_PART_OF_MEMORY, 4 << 20) * (4 << 20);
         return Options.builder()
+                .segmentBytes(Math.min(segmentBytes, Options.defaults().segmentBytes()))
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
                 .compression(Objects.requireNonNullElse(compression, Compression.NONE))
                 .verifyReads(verifyReads)

@@ -30,6 +30,14 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
      */
     private static final int DESCRIPTORS_RESERVED = 256;
 
+    /** What cold reads take at a low limit: the files that stay open, and one for each loader. */
+    private static final int DESCRIPTORS_OF_READS_MIN = 128;
+
+    /** Above this limit, the engine keeps a quarter of the excess open too, up to a maximum. */
+    private static final int DESCRIPTORS_LOW_LIMIT = 16_384;
+
+    private static final int DESCRIPTORS_OF_READS_MAX = 8_192;
+
     /**
      * Checks the arguments and reads the files that they name. Binds no port.
      *
@@ -146,17 +154,20 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         if (wanted < 1) {
             throw CommandFailure.usage("--max-clients is " + wanted + "; must be at least 1");
         }
-        long possible = descriptorsMax - DESCRIPTORS_RESERVED;
+        long excess = descriptorsMax - DESCRIPTORS_LOW_LIMIT;
+        long ofReads =
+                DESCRIPTORS_OF_READS_MIN + Math.clamp(excess / 4, 0, DESCRIPTORS_OF_READS_MAX);
+        long spare = descriptorsMax - DESCRIPTORS_RESERVED;
+        long possible = spare - Math.min(ofReads, spare / 2);
         if (possible >= wanted) {
             return wanted;
         }
         String problem =
                 String.format(
                         Locale.ROOT,
-                        "the limit on open files is %,d, but --max-clients %d needs %,d; raise it with 'ulimit -n' or systemd's LimitNOFILE",
+                        "the limit on open files is %,d, which is too low for --max-clients %d; raise it with 'ulimit -n' or systemd's LimitNOFILE",
                         descriptorsMax,
-                        wanted,
-                        (long) wanted + DESCRIPTORS_RESERVED);
+                        wanted);
         if (possible < 1) {
             throw CommandFailure.unusable(problem);
         }

@@ -186,10 +186,12 @@ class ServerSettingsTest {
     void clientsMax_aboveTheLimitOnOpenFiles_isLowered_withAWarning() {
         var warnings = new ArrayList<String>();
 
-        assertThat(ServerSettings.clientsMax(768, 1_024, warnings::add)).isEqualTo(768);
+        assertThat(ServerSettings.clientsMax(640, 1_024, warnings::add)).isEqualTo(640);
+        assertThat(ServerSettings.clientsMax(16_384, 17_000, warnings::add)).isEqualTo(16_384);
         assertThat(warnings).isEmpty();
-        assertThat(ServerSettings.clientsMax(16_384, 1_024, warnings::add)).isEqualTo(768);
-        assertThat(warnings).singleElement().asString().contains("only 768", "16,640", "ulimit -n");
+        assertThat(ServerSettings.clientsMax(16_384, 1_024, warnings::add)).isEqualTo(640);
+        assertThat(warnings).singleElement().asString().contains("only 640", "1,024", "ulimit -n");
+        assertThat(ServerSettings.clientsMax(99_999, 65_536, _ -> {})).isEqualTo(56_960);
         fails(() -> ServerSettings.clientsMax(1, 256, _ -> {}), ExitCodes.UNUSABLE, "ulimit -n");
     }
 

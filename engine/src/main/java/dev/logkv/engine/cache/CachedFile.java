@@ -162,7 +162,7 @@ public final class CachedFile {
         }
         if (!CacheOnly.isActive()) {
             if (store.directory().load(name, mapping, offset, bytes)) {
-                store.shared().displaced(bytes);
+                store.shared().evictions().displaced(bytes);
             }
         } else if (!isResident(offset, bytes)) {
             throw missOf(offset, bytes);
@@ -188,9 +188,18 @@ public final class CachedFile {
         }
     }
 
-    /** See {@link ReadResources#epoch}. */
+    /** See {@link EvictionClock}. */
     int epoch() {
-        return residency == null ? 0 : residency.shared().epoch();
+        return residency == null ? 0 : residency.shared().evictions().epoch();
+    }
+
+    /** Returns whether a page that was used recently is resident, as a sample for the clock. */
+    boolean sample(long offset, long bytes) {
+        boolean isResident = isResident(offset, bytes);
+        if (residency != null) {
+            residency.shared().evictions().sampled(isResident);
+        }
+        return isResident;
     }
 
     /** Releases the file's descriptors. Call it when the mapping is closed. Idempotent. */

@@ -18,7 +18,7 @@ public final class ColdPages {
 
     private final CachedFile file;
 
-    /** The range that was loaded last, and the {@linkplain ReadResources#epoch epoch} of that. */
+    /** The range that was loaded last, and the {@linkplain EvictionClock epoch} of that. */
     private record Window(long from, long to, int epoch) {}
 
     private Window last = new Window(0, 0, 0);

@@ -5,7 +5,6 @@ import dev.logkv.engine.measure.Histogram;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +22,6 @@ public final class ReadResources {
 
     /** The block cache takes at most this part of the heap, and of the machine's memory. */
     private static final int PART_OF_HEAP = 8;
-
-    /** An epoch ends after this part of the page cache was read from disk, or after some time. */
-    private static final int EPOCHS_PER_TURNOVER = 4;
-
-    private static final long EPOCH_NANOS = 10_000_000_000L;
 
     private final long sharedBudget;
     private final ParallelLoads parallel;
@@ -48,10 +42,7 @@ public final class ReadResources {
     /** The budget for which {@link #blocks} was made. Guarded by this. */
     private long budget;
 
-    private final AtomicInteger epoch = new AtomicInteger(2);
-    private final AtomicLong epochBytes = new AtomicLong();
-    private volatile long epochBytesMax = Long.MAX_VALUE;
-    private volatile long epochStartNanos = System.nanoTime();
+    private final EvictionClock evictions = new EvictionClock();
 
     /**
      * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
@@ -113,7 +104,7 @@ public final class ReadResources {
         for (Residency store : stores) {
             store.setScarce(fileBytes > store.pageCacheBytes());
         }
-        epochBytesMax = pageCacheBytes / EPOCHS_PER_TURNOVER;
+        evictions.resize(pageCacheBytes);
         if (largestBudget > budget || largestBudget == 0) {
             budget = largestBudget;
             long heapBytes = HEAP_BYTES / PART_OF_HEAP;
@@ -151,33 +142,11 @@ public final class ReadResources {
         long now = System.nanoTime();
         readsInFlight.decrementAndGet();
         readLatency.add(now - startNanos, 1);
-        long idleEpochs = (now - epochStartNanos) / EPOCH_NANOS;
-        if (idleEpochs > 0) {
-            advanceEpoch((int) Math.min(idleEpochs, 2)); // other programs evict pages too
-        }
-        if (bytes > 0) {
-            displaced(bytes);
-        }
+        evictions.observeTime(now);
+        evictions.displaced(bytes);
     }
 
-    /**
-     * Returns a clock of evictions. A page that was used in this epoch or the previous one is
-     * almost certainly still in the page cache.
-     */
-    int epoch() {
-        return epoch.get();
-    }
-
-    /** Notes that some bytes have entered the page cache, and may have evicted as many. */
-    void displaced(long bytes) {
-        if (epochBytes.addAndGet(bytes) > epochBytesMax) {
-            advanceEpoch(1);
-        }
-    }
-
-    private void advanceEpoch(int count) {
-        epochBytes.set(0);
-        epochStartNanos = System.nanoTime();
-        epoch.addAndGet(count);
+    EvictionClock evictions() {
+        return evictions;
     }
 }

@@ -64,7 +64,7 @@ public final class Residency {
 
     /** Reports a file that was just written through the page cache. */
     public void written(long bytes) {
-        shared.displaced(bytes);
+        shared.evictions().displaced(bytes);
     }
 
     public boolean isScarce() {

@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The end of a mapped file, whose pages are used so often that they normally stay in the page
  * cache. If memory is scarce, a page is loaded before its use, unless it was used in this
- * {@linkplain ReadResources#epoch epoch} or the previous one. That spares most reads a system call.
- * A wrong guess costs a page fault. Thread-safe; a race only checks a page twice.
+ * {@linkplain EvictionClock epoch} or the previous one. That spares most reads a system call. A
+ * wrong guess costs a page fault. Thread-safe; a race only checks a page twice.
  */
 public final class WarmPages {
     private static final int PAGE_BITS = 12;
     static final int PAGE_BYTES = 1 << PAGE_BITS;
+
+    /** One in this many recent pages is checked anyway. */
+    private static final int SAMPLED_PART = 8;
 
     private final CachedFile file;
     private final long firstPage;
@@ -46,16 +49,17 @@ public final class WarmPages {
         long last = Math.min(to - firstPage, epochs.length - 1L);
         for (long i = Math.max(0, from - firstPage); i <= last; i++) {
             if (epochs[(int) i] != epoch) {
-                renew(firstPage + i, epochs[(int) i] == epoch - 1);
+                renew(firstPage + i, epoch, epochs[(int) i] == epoch - 1);
                 epochs[(int) i] = epoch;
             }
         }
     }
 
-    private void renew(long page, boolean isRecent) {
+    private void renew(long page, int epoch, boolean isRecent) {
         long offset = page << PAGE_BITS;
-        if (!isRecent) {
-            file.load(offset, Math.min(PAGE_BYTES, file.mapping().byteSize() - offset));
+        long bytes = Math.min(PAGE_BYTES, file.mapping().byteSize() - offset);
+        if (!isRecent || ((page + epoch) % SAMPLED_PART == 0 && !file.sample(offset, bytes))) {
+            file.load(offset, bytes);
         }
         ReadSink.take(file.mapping().get(Layouts.U8, offset)); // the kernel sees only accesses
     }

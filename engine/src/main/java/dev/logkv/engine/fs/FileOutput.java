@@ -24,6 +24,8 @@ public final class FileOutput implements AutoCloseable {
      */
     private static final int BUFFER_BYTES_MAX = StoreFile.CALL_BYTES + RESERVED_BYTES_MAX;
 
+    private static final int SMALL_CALL_BYTES = 32 << 10;
+
     private final StoreFile file;
     private final Arena arena = Arena.ofConfined();
     private MemorySegment buffer = arena.allocate(RESERVED_BYTES_MAX);
@@ -40,8 +42,18 @@ public final class FileOutput implements AutoCloseable {
 
     private int unchecked;
 
+    private int callBytesMax = Integer.MAX_VALUE;
+
     public FileOutput(StoreFile file) {
         this.file = file;
+    }
+
+    /**
+     * Writes the rest with small calls. Linux caches and evicts the bytes of a call as a unit, so
+     * one page that is in use could otherwise keep megabytes in memory.
+     */
+    public void useSmallCalls() {
+        callBytesMax = SMALL_CALL_BYTES;
     }
 
     /** Returns the file offset of the next byte. */
@@ -144,7 +156,11 @@ public final class FileOutput implements AutoCloseable {
     /** Writes the first bytes in the buffer, and moves the rest to its beginning. */
     private void write(int bytes) throws IOException {
         checksumTo(bytes);
-        file.write(written, buffer.asSlice(0, bytes));
+        for (int done = 0; done < bytes; ) {
+            int count = Math.min(bytes - done, callBytesMax);
+            file.write(written + done, buffer.asSlice(done, count));
+            done += count;
+        }
         written += bytes;
         filled -= bytes;
         unchecked -= bytes;

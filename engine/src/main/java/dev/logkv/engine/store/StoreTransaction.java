@@ -1,6 +1,7 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
+import dev.logkv.CacheOnly;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
@@ -391,6 +392,10 @@ final class StoreTransaction implements Transaction {
 
     /** Commits atomically. Only the thread whose {@link #end} returned true may call it. */
     void commitNow(Durability durability) {
+        if (CacheOnly.isActive()) { // it has ended, so a miss could not be retried
+            CacheOnly.suspend(() -> commitNow(durability));
+            return;
+        }
         try {
             Commit commit = finish();
             if (commit.operations() == 0) {

@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param blockBytes target size of a data block, 256 to 32,768 bytes; a larger entry gets a larger
  *     block to itself. Reduced if there is a compressor
  * @param compressor the block compressor, or null for no compression
+ * @param isCold whether the tables will not fit into memory
  */
 public record TableSettings(
-        UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
+        UUID storeId,
+        long hashSeed,
+        int blockBytes,
+        @Nullable BlockCompressor compressor,
+        boolean isCold) {
 
     private static final int BLOCK_BYTES_MIN = 256;
     private static final int BLOCK_BYTES_MAX = 32 << 10;
@@ -49,14 +54,19 @@ public record TableSettings(
         blockBytes = compressor == null ? blockBytes : Math.min(blockBytes, COMPRESSED_BLOCK_BYTES);
     }
 
+    /** Creates the settings for tables that fit into memory. */
+    public TableSettings(
+            UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
+        this(storeId, hashSeed, blockBytes, compressor, false);
+    }
+
     /**
      * Returns the settings for tables that do not fit into memory. Compressed blocks are small
      * already.
      */
     public TableSettings forColdTables() {
-        return compressor != null || blockBytes <= COLD_BLOCK_BYTES
-                ? this
-                : new TableSettings(storeId, hashSeed, COLD_BLOCK_BYTES, null);
+        int bytes = compressor != null ? blockBytes : Math.min(blockBytes, COLD_BLOCK_BYTES);
+        return new TableSettings(storeId, hashSeed, bytes, compressor, true);
     }
 
     /** Returns the format version of the tables. */

@@ -262,6 +262,9 @@ public final class TableWriter implements AutoCloseable {
             throw new IllegalStateException(file.name() + " is already finished");
         }
         block.end();
+        if (settings.isCold()) {
+            output.useSmallCalls(); // for the locator and the index
+        }
         deletions.sort(DeletionsSection.ORDER);
         TableProperties properties =
                 new TableTail(output, index, locator)

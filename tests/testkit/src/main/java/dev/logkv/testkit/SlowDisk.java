@@ -11,7 +11,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,8 @@ public final class SlowDisk {
     private boolean isHolding;
     private int outstanding;
     private long diskReads;
-    private long checks;
+    private final Map<Thread, Long> callsByThread = new HashMap<>();
+    private final Map<Thread, Long> readsByThread = new HashMap<>();
 
     public SlowDisk(FileSystem real) {
         fileSystem =
@@ -111,9 +114,14 @@ public final class SlowDisk {
         return diskReads;
     }
 
-    /** Returns the number of reads and residency checks so far: the system calls of a real disk. */
-    public synchronized long calls() {
-        return checks;
+    /** Like {@link #diskReads}, for the calling thread. */
+    public synchronized long ownDiskReads() {
+        return readsByThread.getOrDefault(Thread.currentThread(), 0L);
+    }
+
+    /** Returns the calling thread's reads and residency checks: the system calls of a real disk. */
+    public synchronized long ownCalls() {
+        return callsByThread.getOrDefault(Thread.currentThread(), 0L);
     }
 
     private Directory wrap(Directory real) {
@@ -159,7 +167,7 @@ public final class SlowDisk {
     }
 
     private synchronized boolean isResident(Path file, long offset, long bytes) {
-        checks++;
+        callsByThread.merge(Thread.currentThread(), 1L, Long::sum);
         if (missProbability > 0 && random.nextDouble() < missProbability) {
             resident.remove(new Page(file, offset >>> PAGE_BITS));
         }
@@ -172,11 +180,12 @@ public final class SlowDisk {
 
     /** Returns whether it was a disk read. */
     private synchronized boolean read(Path file, long offset, long bytes, boolean isDirect) {
-        checks++;
+        callsByThread.merge(Thread.currentThread(), 1L, Long::sum);
         if (!isDirect && hasAll(file, offset, bytes)) {
             return false;
         }
         diskReads++;
+        readsByThread.merge(Thread.currentThread(), 1L, Long::sum);
         awaitRelease();
         if (!isDirect) {
             pages(offset, bytes).forEach(page -> resident.add(new Page(file, page)));

@@ -12,6 +12,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Resources;
 import dev.logkv.Stats;
+import dev.logkv.Transaction;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.testkit.SlowDisk;
 import java.io.IOException;
@@ -53,15 +54,16 @@ class ColdReadsTest {
         try (LogKV db = filled("a", KEYS, SMALL, Compression.NONE)) {
             IntStream.range(0, 100).forEach(n -> db.get(key(n * 10))); // the index
             disk.evictAll();
-            long calls = disk.calls();
             Stats.Cache before = db.stats().cache();
 
-            for (int i = 0; i < 10; i++) {
+            db.get(key(1_100));
+            long calls = disk.ownCalls();
+            for (int i = 0; i < 9; i++) {
                 assertThat(db.get(key(1_100))).isEqualTo(value(1_100, SMALL));
             }
 
             Stats.Cache after = db.stats().cache();
-            assertThat(disk.calls() - calls).as("a residency check and a read").isEqualTo(2);
+            assertThat(disk.ownCalls()).isEqualTo(calls);
             assertThat(after.misses() - before.misses()).isOne();
             assertThat(after.hits() - before.hits()).isEqualTo(9);
             assertThat(after.diskReads().count() - before.diskReads().count()).isOne();
@@ -76,9 +78,9 @@ class ColdReadsTest {
             disk.evictAll();
             List<Long> reads = new ArrayList<>();
             for (int pass = 0; pass < 3; pass++) { // each pass overflows the block cache
-                long before = disk.diskReads();
+                long before = disk.ownDiskReads();
                 IntStream.range(0, 100).forEach(n -> db.get(key(n * 70)));
-                reads.add(disk.diskReads() - before);
+                reads.add(disk.ownDiskReads() - before);
             }
             assertThat(reads.get(1)).isGreaterThan(reads.getFirst() / 2);
             assertThat(reads.getLast()).isLessThan(reads.getFirst() / 4);
@@ -92,12 +94,15 @@ class ColdReadsTest {
             Runnable absent = () -> IntStream.range(0, KEYS).forEach(n -> db.get(key(n, (byte) 1)));
             absent.run();
             Stats.Cache before = db.stats().cache();
-            long calls = disk.calls();
+            long calls = disk.ownCalls();
 
             absent.run();
 
-            assertThat(db.stats().cache()).isEqualTo(before);
-            assertThat(disk.calls()).isEqualTo(calls);
+            // A few keys may have the tag of another.
+            Stats.Cache after = db.stats().cache();
+            assertThat(after.hits() + after.misses() - before.hits() - before.misses())
+                    .isLessThan(10);
+            assertThat(disk.ownCalls() - calls).isLessThan(100);
         }
     }
 
@@ -145,9 +150,26 @@ class ColdReadsTest {
     void suspend_insideCacheOnly_readsTheDisk() {
         try (LogKV db = filled("a", 100, SMALL, Compression.NONE)) {
             disk.evictAll();
-            long reads = disk.diskReads();
+            long reads = disk.ownDiskReads();
             CacheOnly.run(() -> CacheOnly.suspend(() -> db.get(key(7))));
-            assertThat(disk.diskReads()).isGreaterThan(reads);
+            assertThat(disk.ownDiskReads()).isGreaterThan(reads);
+        }
+    }
+
+    @Test
+    void commit_insideCacheOnly_waitsForItsConflictCheck() {
+        try (LogKV db = filled("a", 100, SMALL, Compression.NONE);
+                Transaction transaction = db.begin()) {
+            assertThat(transaction.get(db, key(7))).isNotNull();
+            transaction.put(db, key(7), value(8, SMALL));
+            db.put(key(6), value(6, SMALL));
+            db.put(key(8), value(8, SMALL));
+            db.flush();
+            disk.evictAll();
+
+            CacheOnly.run(transaction::commit);
+
+            assertThat(db.get(key(7))).isEqualTo(value(8, SMALL));
         }
     }
 
@@ -158,9 +180,9 @@ class ColdReadsTest {
             disk.evictAll();
             miss = catchThrowableOfType(CacheMiss.class, () -> CacheOnly.run(() -> db.get(key(7))));
         }
-        long calls = disk.calls();
+        long calls = disk.ownCalls();
         miss.load();
-        assertThat(disk.calls()).isEqualTo(calls);
+        assertThat(disk.ownCalls()).isEqualTo(calls);
     }
 
     @Test
@@ -266,13 +288,13 @@ class ColdReadsTest {
     private int missesUntilDone(Runnable read) {
         AtomicInteger misses = new AtomicInteger();
         while (misses.get() < 1_000) {
-            long reads = disk.diskReads();
+            long reads = disk.ownDiskReads();
             try {
                 CacheOnly.run(read);
-                assertThat(disk.diskReads()).isEqualTo(reads);
+                assertThat(disk.ownDiskReads()).isEqualTo(reads);
                 return misses.get();
             } catch (CacheMiss miss) {
-                assertThat(disk.diskReads()).isEqualTo(reads);
+                assertThat(disk.ownDiskReads()).isEqualTo(reads);
                 misses.incrementAndGet();
                 miss.load();
             }
