@@ -30,6 +30,9 @@ final class BeyondMemory extends ServerPart {
     private static final int HOT_KEY = 7;
     private static final Duration HOT_INTERVAL = Duration.ofMillis(5);
 
+    private static final Duration IDLE_WINDOW = Duration.ofSeconds(3);
+    private static final double IDLE_CPU_SECONDS_MAX = 0.15;
+
     @Option(names = "--servers", paramLabel = "NAMES", description = "logkv, kvrocks or both.")
     private String servers = "logkv,kvrocks";
 
@@ -94,7 +97,7 @@ final class BeyondMemory extends ServerPart {
             try (Connection connection = server.connect()) {
                 data.load(connection, range);
                 record(name + ": load, keys/s", kind, data.count(range) / secondsSince(began));
-                server.settle(Duration.ofSeconds(restSeconds));
+                rest(server);
                 verify(connection, data, range);
             }
             server.suspend();
@@ -110,6 +113,17 @@ final class BeyondMemory extends ServerPart {
             test(name + ": SET of existing keys", loaded, many, 1, set, hot);
         }
         loaded.forEach(Server::kill);
+    }
+
+    /** Waits for the compactions, including those that start only after a second without writes. */
+    private void rest(Server server) throws IOException, InterruptedException {
+        for (long began = System.nanoTime(); secondsSince(began) < restSeconds; ) {
+            double before = server.cpuSeconds();
+            Thread.sleep(IDLE_WINDOW);
+            if (server.cpuSeconds() - before < IDLE_CPU_SECONDS_MAX) {
+                return;
+            }
+        }
     }
 
     private String[] argumentsFor(ServerKind kind, ColdData data) {
