@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import dev.logkv.server.testing.TestServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,9 +48,11 @@ class UnreadValuesTest {
         server.expect("SET small v", "+OK");
         for (String command :
                 List.of("EXISTS %s", "TOUCH %s", "TYPE %s", "TTL %s", "STRLEN %s", "SET %s v NX")) {
-            assertThat(allocatedBytes(command.formatted("k")))
+            assertThat(allocatedBytes(String.format(Locale.ROOT, command, "k")))
                     .as(command)
-                    .isLessThan(allocatedBytes(command.formatted("small")) + VALUE.length() / 2);
+                    .isLessThan(
+                            allocatedBytes(String.format(Locale.ROOT, command, "small"))
+                                    + VALUE.length() / 2);
         }
         assertThat(allocatedBytes("GET k")).as("the count works").isGreaterThan(VALUE.length());
     }
