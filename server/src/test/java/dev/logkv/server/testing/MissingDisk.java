@@ -3,7 +3,7 @@ package dev.logkv.server.testing;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.ColdStore;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SlowDisk;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
@@ -14,9 +14,10 @@ import java.util.concurrent.locks.LockSupport;
  * the newest data miss too, through {@link ColdStore}.
  */
 public final class MissingDisk {
-    private static final long FLUSH_INTERVAL_NANOS = 5_000_000;
+    private static final long FLUSH_INTERVAL_NANOS = 20_000_000;
 
-    private final SlowDisk disk = new SlowDisk(new DiskFileSystem());
+    /** In memory, because the fsyncs of so many flushes would take most of the time. */
+    private final SlowDisk disk = new SlowDisk(SimulatedFileSystem.inMemory());
 
     public MissingDisk() {
         disk.missAtRandom(1, ColdStore.SHARE);
@@ -30,7 +31,7 @@ public final class MissingDisk {
         if (!isEnabled()) {
             return LogKV.open(directory, options);
         }
-        LogKV store = disk.open(directory, options);
+        LogKV store = disk.open(Path.of("/" + directory.getFileName()), options);
         Thread.ofPlatform().daemon().name("flusher").start(() -> flushUntilClosed(store));
         return ColdStore.ifEnabled(store);
     }
