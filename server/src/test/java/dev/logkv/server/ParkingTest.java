@@ -7,6 +7,8 @@ import dev.logkv.Options;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SlowDisk;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,7 +42,9 @@ class ParkingTest {
     private RespClient control;
 
     @BeforeEach
-    void start() {
+    void start(@TempDir Path directory) throws IOException {
+        String users =
+                "user default on nopass ~* bucket~* &* +@all\nuser app on nopass ~k* +@all\n";
         store = disk.open(Path.of("/store"), Options.defaults());
         server =
                 LogKVServer.start(
@@ -47,6 +52,7 @@ class ParkingTest {
                         ServerOptions.builder()
                                 .port(0)
                                 .ioThreads(1)
+                                .aclFile(Files.writeString(directory.resolve("users"), users))
                                 .clock(() -> Instant.ofEpochMilli(millis.get()))
                                 .interpreter(_ -> new LineInterpreter())
                                 .build());
@@ -74,12 +80,12 @@ class ParkingTest {
         assertThat(control.run("INCR hot")).isEqualTo(":2");
         assertThat(disk.outstanding()).isEqualTo(KEYS);
         assertThat(control.run("INFO"))
-                .contains("parked_clients:32\r", "blocked_clients:0\r")
+                .contains("parked_clients:32\r", "total_parks:32\r", "blocked_clients:0\r")
                 .contains("store_disk_reads_in_flight:32\r");
         disk.release();
         assertThat(readers).map(RespClient::read).isEqualTo(each("v#"));
         assertThat(control.run("INFO all"))
-                .contains("total_parks:32\r", "total_inline_reads:0\r", "parked_clients:0\r")
+                .contains("total_inline_reads:0\r", "parked_clients:0\r")
                 .contains("cmdstat_get:calls=33,", "keyspace_hits:33\r", "keyspace_misses:0\r");
     }
 
@@ -219,6 +225,20 @@ class ParkingTest {
 
         assertThat(List.of(client.read(), client.read())).containsExactly(":1", "+PONG");
         assertThat(client.read()).startsWith("-ERR Protocol error");
+    }
+
+    @Test
+    void wrongKeyCount_behindAParkedRequestOfARestrictedUser_failsAlone() throws Exception {
+        RespClient client = connect();
+        assertThat(client.run("AUTH app secret")).isEqualTo("+OK");
+        fillAndHold("SET k# v#");
+
+        client.sendRaw("GET " + each("k#").getFirst() + "\r\nZUNION 5 k1\r\n");
+        disk.awaitOutstanding(1);
+        disk.release();
+
+        assertThat(client.read()).isEqualTo(each("v#").getFirst());
+        assertThat(client.read()).startsWith("-ERR");
     }
 
     @Test

@@ -164,7 +164,7 @@ final class BlockedClients {
 
     /** A timeout says that the keys are not ready, so those that have changed are checked first. */
     boolean mayTimeOut() {
-        return !timedOut.isEmpty() && !mayResume();
+        return !timedOut.isEmpty() && !mayResume() && (changed.isEmpty() || !pause.isOnlyStalled());
     }
 
     /** Ends the wait of the next client whose timeout has passed, and returns it. */

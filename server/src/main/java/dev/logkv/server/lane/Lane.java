@@ -292,8 +292,13 @@ public final class Lane implements Owner {
             return;
         }
         long startNanos = timer.restart();
+        boolean followsSweep = lastRoundSwept;
         lastRoundSwept = sweepDue && !lastRoundSwept && !turns.isStopped();
         try {
+            if (!followsSweep) { // or the sweep, which runs first after a stall, starves the
+                // writers
+                pause.stallIfNeeded(backend.committer());
+            }
             beginRound(clock.read(startNanos));
             CacheOnly.run(() -> runCommands(startNanos));
         } catch (RuntimeException | Error e) {
@@ -317,7 +322,6 @@ public final class Lane implements Owner {
 
     private void beginRound(long clockMillis) {
         dispatcher.beginRound();
-        pause.stallIfNeeded(backend.committer());
         keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
         dispatcher.updateExpiry();
         if (isFollower()) {

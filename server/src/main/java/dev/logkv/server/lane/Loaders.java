@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class Loaders {
     /** The number of reads in flight, which saturates an SSD. */
     static final int THREADS_MAX = 64;
+
+    /** The number of {@linkplain #runLarge large} reads at a time. */
+    static final int LARGE_MAX = 2;
+
+    /** The number of loaders that other threads replace while they wait to run a large read. */
+    private static final int REPLACED_MAX = 448;
 
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -56,6 +63,7 @@ final class Loaders {
     }
 
     private final Executor loop;
+    private final Semaphore largeTurns = new Semaphore(LARGE_MAX, true);
     private final Runnable endLoads = this::endLoads;
 
     /** The loads of the current round. Confined to the event loop. */
@@ -64,14 +72,17 @@ final class Loaders {
     // The lock guards the fields below it.
     private final Object lock = new Object();
     private final ArrayDeque<Load> queued = new ArrayDeque<>();
-    private final List<Loader> all = new ArrayList<>(THREADS_MAX);
+    private final List<Loader> all = new ArrayList<>(THREADS_MAX + REPLACED_MAX);
 
     /** The last to become idle is woken first, so that the others can end. */
-    private final ArrayDeque<Loader> idle = new ArrayDeque<>(THREADS_MAX);
+    private final ArrayDeque<Loader> idle = new ArrayDeque<>(THREADS_MAX + REPLACED_MAX);
 
     // The loads that have ended and that the event loop has not taken yet, in order.
     private @Nullable Load firstEnded;
     private @Nullable Load lastEnded;
+
+    /** The number of loaders that wait in {@link #runLarge}. */
+    private int waiting;
 
     private boolean isWaking;
     private boolean isClosed;
@@ -109,6 +120,31 @@ final class Loaders {
         }
     }
 
+    /**
+     * Runs the part of a read that needs much memory, once it is its turn, unless the loaders were
+     * closed meanwhile. The calling loader does not count as in flight while it waits.
+     */
+    void runLarge(Runnable read) {
+        Loader substitute;
+        synchronized (lock) {
+            waiting++;
+            substitute = chooseLoader();
+        }
+        wake(substitute);
+        largeTurns.acquireUninterruptibly();
+        try {
+            synchronized (lock) {
+                waiting--;
+                if (isClosed) {
+                    return;
+                }
+            }
+            read.run();
+        } finally {
+            largeTurns.release();
+        }
+    }
+
     /** Discards the queued reads, and waits for the running ones. Any thread may call this. */
     void close() {
         List<Loader> remaining;
@@ -123,15 +159,20 @@ final class Loaders {
 
     /** Returns the loader to wake, or null if none is needed or left. The caller holds the lock. */
     private @Nullable Loader chooseLoader() {
-        if (isWaking || isClosed || queued.isEmpty()) {
+        if (isWaking || isClosed || queued.isEmpty() || active() >= THREADS_MAX) {
             return null;
         }
-        Loader loader = idle.isEmpty() && all.size() < THREADS_MAX ? start() : idle.pollLast();
+        Loader loader = idle.isEmpty() ? start() : idle.pollLast();
         if (loader != null) {
             loader.isChosen = true;
             isWaking = true;
         }
         return loader;
+    }
+
+    /** Returns the number of loaders that count as in flight. The caller holds the lock. */
+    private int active() {
+        return all.size() - idle.size() - Math.min(waiting, REPLACED_MAX);
     }
 
     /** Without any loader, the loads end undone, and the event loop finally reads for itself. */
@@ -234,7 +275,7 @@ final class Loaders {
                     isChosen = false;
                     isWaking = false;
                 }
-                load = queued.poll();
+                load = active() > THREADS_MAX ? null : queued.poll();
                 if (load == null) {
                     idle.add(this);
                 } else {

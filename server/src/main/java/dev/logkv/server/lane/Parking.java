@@ -15,7 +15,6 @@ import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -45,7 +44,6 @@ public final class Parking {
     private static final int EAGER_REQUESTS = 64;
 
     private final Loaders loaders;
-    private final Semaphore largeRehearsals = new Semaphore(Rehearsals.LARGE_MAX);
     private final CommandTable commands;
     private final Statistics statistics;
     private final Function<byte[], @Nullable Lane> laneOfKey;
@@ -83,7 +81,7 @@ public final class Parking {
     }
 
     Rehearsals rehearsalsOf(Keyspace keyspace, Backend backend) {
-        return new Rehearsals(keyspace, backend, largeRehearsals, commandBytesMax);
+        return new Rehearsals(keyspace, backend, loaders, commandBytesMax);
     }
 
     /** Returns whether a request may be undone and parked if it misses. */

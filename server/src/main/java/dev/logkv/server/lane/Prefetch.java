@@ -75,6 +75,14 @@ final class Prefetch {
 
     /** Adds the reads that a command will probably need. */
     void addCommand(Command command, byte[][] arguments) {
+        try {
+            addChecked(command, arguments);
+        } catch (CommandException _) {
+            // Its key count is wrong, which it reports itself when it runs.
+        }
+    }
+
+    private void addChecked(Command command, byte[][] arguments) {
         User user = client.session().user();
         if (user == null || reads.size() >= readsMax || user.check(command, arguments) != null) {
             return;

@@ -7,7 +7,6 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Overlay;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * little for a request that has missed, it waits for one of a few larger parts.
  */
 final class Rehearsals {
-    /** The number of rehearsals that may have a large part at a time, in all lanes together. */
-    static final int LARGE_MAX = 2;
-
     /** A rehearsal may read one entry for this much of its memory, which bounds its time. */
     private static final int BYTES_PER_READ = 64;
 
@@ -32,16 +28,16 @@ final class Rehearsals {
 
     private final Keyspace keyspace;
     private final Backend backend;
-    private final Semaphore largeParts;
+    private final Loaders loaders;
     private final int smallBytes;
     private final int largeBytes;
 
-    Rehearsals(Keyspace keyspace, Backend backend, Semaphore largeParts, int commandBytesMax) {
+    Rehearsals(Keyspace keyspace, Backend backend, Loaders loaders, int commandBytesMax) {
         this.keyspace = keyspace;
         this.backend = backend;
-        this.largeParts = largeParts;
+        this.loaders = loaders;
         smallBytes = Math.max(commandBytesMax / (2 * Loaders.THREADS_MAX), SMALL_BYTES_MIN);
-        largeBytes = Math.max(commandBytesMax / (2 * LARGE_MAX), smallBytes);
+        largeBytes = Math.max(commandBytesMax / (2 * Loaders.LARGE_MAX), smallBytes);
     }
 
     /** Returns a read of a key's entry, which needs no snapshot. */
@@ -78,16 +74,13 @@ final class Rehearsals {
     private Runnable after(CacheMiss miss, Rehearsal rehearsal, Runnable onTooLarge) {
         return () -> {
             miss.load();
-            if (rehearsal.fits(smallBytes)) {
-                return;
-            }
-            largeParts.acquireUninterruptibly();
-            try {
-                if (!rehearsal.fits(largeBytes)) {
-                    onTooLarge.run();
-                }
-            } finally {
-                largeParts.release();
+            if (!rehearsal.fits(smallBytes)) {
+                loaders.runLarge(
+                        () -> {
+                            if (!rehearsal.fits(largeBytes)) {
+                                onTooLarge.run();
+                            }
+                        });
             }
         };
     }

@@ -65,6 +65,11 @@ public final class Pause {
         release();
     }
 
+    /** Returns whether writers are held only for a write stall. */
+    public boolean isOnlyStalled() {
+        return isStalled && timer == null;
+    }
+
     /** Holds the writers back for as long as a committer asks for that. */
     public void stallIfNeeded(Committer committer) {
         long millis = isStalled ? 0 : committer.writeDelayMillis();
