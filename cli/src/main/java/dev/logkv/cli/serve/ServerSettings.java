@@ -31,7 +31,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
     private static final int DESCRIPTORS_RESERVED = 256;
 
     /** What cold reads take at a low limit: the files that stay open, and one for each loader. */
-    private static final int DESCRIPTORS_OF_READS_MIN = 128;
+    private static final long DESCRIPTORS_OF_READS_MIN = 128;
 
     /** Above this limit, the engine keeps a quarter of the excess open too, up to a maximum. */
     private static final int DESCRIPTORS_LOW_LIMIT = 16_384;
