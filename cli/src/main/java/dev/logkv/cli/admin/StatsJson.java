@@ -49,6 +49,7 @@ final class StatsJson {
             json.writeEndArray();
             json.writeStringProperty("compression", CompressionArgument.name(compression));
             write(json, stats.tree());
+            write(json, stats.cache());
             json.writeArrayPropertyStart("tasks");
             stats.tasks().forEach(task -> write(json, task));
             json.writeEndArray();
@@ -63,6 +64,21 @@ final class StatsJson {
             json.writeEndObject();
         }
         return text.toString();
+    }
+
+    private static void write(JsonGenerator json, Stats.Cache cache) {
+        json.writeObjectPropertyStart("cache");
+        json.writeNumberProperty("hits", cache.hits());
+        json.writeNumberProperty("misses", cache.misses());
+        json.writeNumberProperty("bytes", cache.bytes());
+        json.writeNumberProperty("capacityBytes", cache.capacityBytes());
+        json.writeNumberProperty("diskReadsInFlight", cache.diskReadsInFlight());
+        json.writeObjectPropertyStart("diskReads");
+        json.writeNumberProperty("count", cache.diskReads().count());
+        json.writeNumberProperty("totalNanos", cache.diskReads().totalNanos());
+        json.writeNumberProperty("maxNanos", cache.diskReads().maxNanos());
+        json.writeEndObject();
+        json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, Stats.CorruptFile file) {

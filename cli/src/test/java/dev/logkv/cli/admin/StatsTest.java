@@ -67,6 +67,7 @@ class StatsTest {
                                         Stats.class,
                                         Stats.SegmentStats.class,
                                         Stats.TreeStats.class,
+                                        Stats.Cache.class,
                                         Stats.LevelStats.class,
                                         Stats.TaskStats.class)
                                 .flatMap(type -> Arrays.stream(type.getRecordComponents()))

@@ -292,7 +292,7 @@ public final class Lane implements Owner {
             return;
         }
         long startNanos = timer.restart();
-        boolean followsSweep = lastRoundSwept;
+        boolean followsSweep = lastRoundSwept && roundHasEffects;
         lastRoundSwept = sweepDue && !lastRoundSwept && !turns.isStopped();
         try {
             if (!followsSweep) { // or the sweep, which runs first after a stall, starves the
