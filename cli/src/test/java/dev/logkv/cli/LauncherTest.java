@@ -96,6 +96,7 @@ class LauncherTest {
             assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
             assertThat(arguments)
                     .contains("-Dio.netty.noUnsafe=true", "-XX:+UseSerialGC", "-Xmn32m")
+                    .contains("-XX:CompileCommandFile=" + checkout.resolve(".mvn/jit-commands"))
                     .doesNotContain("-XX:TieredStopAtLevel=1");
         }
     }
