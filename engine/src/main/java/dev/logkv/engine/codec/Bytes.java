@@ -19,15 +19,15 @@ public final class Bytes {
         if (count > SMALL) {
             MemorySegment.copy(source, Layouts.U8, offset, copy, 0, count);
         } else if (count >= Long.BYTES) {
-            Layouts.U64_IN_ARRAY.set(copy, 0, source.get(Layouts.U64, offset));
+            Layouts.U64_IN_ARRAY.set(copy, 0, Segments.u64(source, offset));
             for (int at = Long.BYTES; at < count - Long.BYTES; at += Long.BYTES) {
-                Layouts.U64_IN_ARRAY.set(copy, at, source.get(Layouts.U64, offset + at));
+                Layouts.U64_IN_ARRAY.set(copy, at, Segments.u64(source, offset + at));
             }
             int last = count - Long.BYTES; // may overlap the previous word
-            Layouts.U64_IN_ARRAY.set(copy, last, source.get(Layouts.U64, offset + last));
+            Layouts.U64_IN_ARRAY.set(copy, last, Segments.u64(source, offset + last));
         } else {
             for (int at = 0; at < count; at++) {
-                copy[at] = source.get(Layouts.U8, offset + at);
+                copy[at] = Segments.u8(source, offset + at);
             }
         }
         return copy;

@@ -116,9 +116,9 @@ public final class MappedReads {
      */
     public static void touch(MemorySegment bytes, long offset, long length) {
         if (length > 0) {
-            int sum = bytes.get(Layouts.U8, offset + length - 1);
+            int sum = Segments.u8(bytes, offset + length - 1);
             for (long at = 0; at < length; at += PAGE_BYTES) {
-                sum += bytes.get(Layouts.U8, offset + at);
+                sum += Segments.u8(bytes, offset + at);
             }
             if (sum == Integer.MIN_VALUE) { // never true; keeps the reads from being optimized away
                 touched = sum;

@@ -57,7 +57,7 @@ public final class Varint {
      * corrupt.
      */
     public static int read(MemorySegment source, long offset) {
-        byte first = source.get(Layouts.U8, offset);
+        byte first = Segments.u8(source, offset);
         return first >= 0
                 ? first
                 : (int) readRest(source, offset, first, BYTES_MAX) & Integer.MAX_VALUE;
@@ -69,7 +69,7 @@ public final class Varint {
      */
     public static long readLong(MemorySegment source, long offset) {
         if (offset <= source.byteSize() - Long.BYTES) {
-            long word = source.get(Layouts.U64, offset);
+            long word = Segments.u64(source, offset);
             long lasts = ~word & TOP_BITS;
             if (lasts != 0) {
                 return packed(word & (lasts ^ (lasts - 1)) & ~TOP_BITS);
@@ -81,7 +81,7 @@ public final class Varint {
     /** Returns the encoded length of the validated value at an offset, without decoding it. */
     public static int bytesAt(MemorySegment source, long offset) {
         if (offset <= source.byteSize() - Long.BYTES) {
-            long lasts = ~source.get(Layouts.U64, offset) & TOP_BITS;
+            long lasts = ~Segments.u64(source, offset) & TOP_BITS;
             if (lasts != 0) {
                 return Long.numberOfTrailingZeros(lasts) / Byte.SIZE + 1;
             }
@@ -104,7 +104,7 @@ public final class Varint {
     public static long readLongChecked(MemorySegment source, long offset, long end) {
         long value = 0;
         for (int i = 0; i < LONG_BYTES_MAX && offset + i < end; i++) {
-            byte next = source.get(Layouts.U8, offset + i);
+            byte next = Segments.u8(source, offset + i);
             value |= (next & 0x7fL) << (7 * i);
             if (next >= 0) {
                 boolean shortest = i == 0 || next != 0;
@@ -122,14 +122,14 @@ public final class Varint {
     }
 
     private static long readBytes(MemorySegment source, long offset) {
-        byte first = source.get(Layouts.U8, offset);
+        byte first = Segments.u8(source, offset);
         return first >= 0 ? first : readRest(source, offset, first, LONG_BYTES_MAX);
     }
 
     private static long readRest(MemorySegment source, long offset, byte first, int bytesMax) {
         long value = first & 0x7f;
         for (int i = 1; i < bytesMax; i++) {
-            byte next = source.get(Layouts.U8, offset + i);
+            byte next = Segments.u8(source, offset + i);
             value |= (next & 0x7fL) << (7 * i);
             if (next >= 0) {
                 break;

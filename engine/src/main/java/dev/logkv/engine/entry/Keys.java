@@ -1,14 +1,12 @@
 package dev.logkv.engine.entry;
 
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import java.lang.foreign.MemorySegment;
 
 /**
  * Compares keys in place, eight bytes at a time and without allocating. The order is lexicographic
  * by unsigned bytes, so a key sorts before any key that it is a prefix of.
- *
- * <p>Pass only native memory as a {@code MemorySegment}, and heap keys as {@code byte[]}: a call
- * site that sees both native and heap segments is several times slower.
  */
 public final class Keys {
 
@@ -21,11 +19,11 @@ public final class Keys {
      */
     public static long prefix(MemorySegment bytes, long offset, int length) {
         if (length >= Long.BYTES) {
-            return Long.reverseBytes(bytes.get(Layouts.U64, offset));
+            return Long.reverseBytes(Segments.u64(bytes, offset));
         }
         long prefix = 0;
         for (int i = 0; i < length; i++) {
-            prefix |= (bytes.get(Layouts.U8, offset + i) & 0xffL) << (56 - 8 * i);
+            prefix |= (Segments.u8(bytes, offset + i) & 0xffL) << (56 - 8 * i);
         }
         return prefix;
     }
@@ -61,19 +59,18 @@ public final class Keys {
         // Adjacent keys nearly always differ in their last word, which needs no loop.
         int last = length - Long.BYTES;
         if (last >= 0
-                && left.get(Layouts.U64, leftOffset + last)
-                        != right.get(Layouts.U64, rightOffset + last)) {
+                && Segments.u64(left, leftOffset + last)
+                        != Segments.u64(right, rightOffset + last)) {
             return false;
         }
         int at = 0;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
-            if (left.get(Layouts.U64, leftOffset + at)
-                    != right.get(Layouts.U64, rightOffset + at)) {
+            if (Segments.u64(left, leftOffset + at) != Segments.u64(right, rightOffset + at)) {
                 return false;
             }
         }
         for (; at < length; at++) {
-            if (left.get(Layouts.U8, leftOffset + at) != right.get(Layouts.U8, rightOffset + at)) {
+            if (Segments.u8(left, leftOffset + at) != Segments.u8(right, rightOffset + at)) {
                 return false;
             }
         }
@@ -86,13 +83,12 @@ public final class Keys {
     public static boolean equal(MemorySegment left, long leftOffset, byte[] right) {
         int at = 0;
         for (; at + Long.BYTES <= right.length; at += Long.BYTES) {
-            if (left.get(Layouts.U64, leftOffset + at)
-                    != (long) Layouts.U64_IN_ARRAY.get(right, at)) {
+            if (Segments.u64(left, leftOffset + at) != (long) Layouts.U64_IN_ARRAY.get(right, at)) {
                 return false;
             }
         }
         for (; at < right.length; at++) {
-            if (left.get(Layouts.U8, leftOffset + at) != right[at]) {
+            if (Segments.u8(left, leftOffset + at) != right[at]) {
                 return false;
             }
         }
@@ -132,7 +128,7 @@ public final class Keys {
         int length = Math.min(leftLength, right.length);
         int at = equalBytes;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
-            long leftWord = left.get(Layouts.U64, leftOffset + at);
+            long leftWord = Segments.u64(left, leftOffset + at);
             long rightWord = (long) Layouts.U64_IN_ARRAY.get(right, at);
             if (leftWord != rightWord) {
                 return Long.compareUnsigned(
@@ -140,7 +136,7 @@ public final class Keys {
             }
         }
         for (; at < length; at++) {
-            byte leftByte = left.get(Layouts.U8, leftOffset + at);
+            byte leftByte = Segments.u8(left, leftOffset + at);
             if (leftByte != right[at]) {
                 return Byte.compareUnsigned(leftByte, right[at]);
             }
@@ -180,15 +176,13 @@ public final class Keys {
         int at = 0;
         for (; at + Long.BYTES <= length; at += Long.BYTES) {
             long difference =
-                    left.get(Layouts.U64, leftOffset + at)
-                            ^ right.get(Layouts.U64, rightOffset + at);
+                    Segments.u64(left, leftOffset + at) ^ Segments.u64(right, rightOffset + at);
             if (difference != 0) {
                 return at + Long.numberOfTrailingZeros(difference) / 8;
             }
         }
         while (at < length
-                && left.get(Layouts.U8, leftOffset + at)
-                        == right.get(Layouts.U8, rightOffset + at)) {
+                && Segments.u8(left, leftOffset + at) == Segments.u8(right, rightOffset + at)) {
             at++;
         }
         return at;

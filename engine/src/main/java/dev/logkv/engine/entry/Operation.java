@@ -2,6 +2,7 @@ package dev.logkv.engine.entry;
 
 import dev.logkv.LogKV;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import java.lang.foreign.MemorySegment;
 
@@ -64,7 +65,7 @@ public final class Operation {
      * of which checks the segment's bounds and liveness.
      */
     private static long commonHead(MemorySegment bytes, long offset) {
-        long head = offset > bytes.byteSize() - Long.BYTES ? 0 : bytes.get(Layouts.U64, offset);
+        long head = offset > bytes.byteSize() - Long.BYTES ? 0 : Segments.u64(bytes, offset);
         return isCommon(head) ? head : 0;
     }
 
@@ -103,7 +104,7 @@ public final class Operation {
     }
 
     private void readHead(long offset) {
-        kind = bytes.get(Layouts.U8, offset);
+        kind = Segments.u8(bytes, offset);
         long at = offset + 1;
         bucket = Varint.read(bytes, at);
         at += Varint.bytes(bucket);
@@ -115,7 +116,7 @@ public final class Operation {
             valueBytes = Varint.read(bytes, at);
             at += Varint.bytes(valueBytes);
             if (OperationKind.expires(kind)) {
-                expiryMillis = bytes.get(Layouts.U64, at);
+                expiryMillis = Segments.u64(bytes, at);
                 at += Long.BYTES;
             }
         }
@@ -245,7 +246,7 @@ public final class Operation {
             return false;
         }
         at += Varint.bytes(key.length);
-        byte kind = bytes.get(Layouts.U8, offset);
+        byte kind = Segments.u8(bytes, offset);
         if (OperationKind.hasValue(kind)) {
             at += Varint.bytes(Varint.read(bytes, at));
             if (OperationKind.expires(kind)) {
@@ -265,7 +266,7 @@ public final class Operation {
         at += Varint.bytes(Varint.read(bytes, at));
         int keyBytes = Varint.read(bytes, at);
         at += Varint.bytes(keyBytes);
-        byte kind = bytes.get(Layouts.U8, offset);
+        byte kind = Segments.u8(bytes, offset);
         if (OperationKind.hasValue(kind)) {
             int valueBytes = Varint.read(bytes, at);
             at += Varint.bytes(valueBytes) + (long) storedBytes(kind, valueBytes);
@@ -322,7 +323,7 @@ public final class Operation {
         int count = 0;
         long at = from;
         while (at < to) {
-            boolean known = OperationKind.isLogged(bytes.get(Layouts.U8, at));
+            boolean known = OperationKind.isLogged(Segments.u8(bytes, at));
             at = known ? endChecked(bytes, at, to) : -1;
             if (at < 0) {
                 return -1;
@@ -339,13 +340,13 @@ public final class Operation {
      * @return the end offset, at most {@code to}, or -1 if the bytes are malformed
      */
     public static long tabledEndChecked(MemorySegment bytes, long from, long to) {
-        boolean known = OperationKind.isTabled(bytes.get(Layouts.U8, from));
+        boolean known = OperationKind.isTabled(Segments.u8(bytes, from));
         return known ? endChecked(bytes, from, to) : -1;
     }
 
     /** Validates an operation whose kind is valid, and returns its end offset or -1. */
     private static long endChecked(MemorySegment bytes, long from, long to) {
-        byte kind = bytes.get(Layouts.U8, from);
+        byte kind = Segments.u8(bytes, from);
         int bucket = Varint.readChecked(bytes, from + 1, to);
         if (bucket < 0 || bucket == Integer.MAX_VALUE) { // BucketKey.endOf would overflow
             return -1;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
@@ -174,7 +174,7 @@ final class BlockCursor {
 
     /** Returns the offset of an entry within the current block. */
     private int offset(int number) {
-        return bytes.get(Layouts.U16, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
+        return Segments.u16(bytes, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
     }
 
     /**
@@ -203,7 +203,7 @@ final class BlockCursor {
     private void touch(int from, int to, int step) {
         int sum = 0;
         for (int i = from; i < to; i += step) {
-            sum += bytes.get(Layouts.U8, start + offset(i));
+            sum += Segments.u8(bytes, start + offset(i));
         }
         touched += sum;
     }

@@ -177,10 +177,26 @@ final class BlockIndex {
     private long separatorAt(int block) {
         verifyEntry(block);
         long at = separators + IndexLayout.separator(bytes, descriptor(block));
+        verifyBytes(at, separatorBytes(block));
+        return at;
+    }
+
+    /** Like {@link #separatorAt}, but verifies only if the separator is outside the index. */
+    private long unverifiedSeparatorAt(int block) {
+        load(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
+        long at = separators + IndexLayout.separator(bytes, descriptor(block));
+        int length = separatorBytes(block);
+        if (at < separators || at > bytes.byteSize() - length) {
+            return separatorAt(block);
+        }
+        load(at, length);
+        return at;
+    }
+
+    private int separatorBytes(int block) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
         load(fence, IndexLayout.FENCE_BYTES);
-        verifyBytes(at, IndexLayout.keyBytes(bytes, fence));
-        return at;
+        return IndexLayout.keyBytes(bytes, fence);
     }
 
     /**
@@ -236,15 +252,18 @@ final class BlockIndex {
         int high = blocks;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (isBefore(middle, place, prefix)) {
+            if (isBefore(middle, place, prefix, false)) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
         // Only the comparisons on either side of the result decide whether it is right.
-        verifyFence(low - 1);
-        verifyFence(low);
+        for (int block = Math.max(low - 1, 0);
+                sums != null && block <= low && block < blocks;
+                block++) {
+            var _ = isBefore(block, place);
+        }
         return low;
     }
 
@@ -271,17 +290,16 @@ final class BlockIndex {
     /** Returns whether the separator of a block is before a key. */
     boolean isBefore(int block, BucketKey place) {
         verifyFence(block);
-        return isBefore(block, place, Keys.prefix(place.key()));
+        return isBefore(block, place, Keys.prefix(place.key()), true);
     }
 
-    private boolean isBefore(int block, BucketKey place, long prefix) {
+    private boolean isBefore(int block, BucketKey place, long prefix, boolean verifies) {
         int order = compareFence(block, place.bucket(), prefix);
         if (order != 0) {
             return order < 0;
         }
-        long fence = (long) block * IndexLayout.FENCE_BYTES;
-        long separator = separatorAt(block);
-        return Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), place.key()) < 0;
+        long separator = verifies ? separatorAt(block) : unverifiedSeparatorAt(block);
+        return Keys.compare(bytes, separator, separatorBytes(block), place.key()) < 0;
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
@@ -45,7 +45,7 @@ final class EntryLayout {
         long end = start + index.entriesEnd(block);
         long at = start;
         for (int i = 0; i < index.entries(block); i++) {
-            int offset = bytes.get(Layouts.U16, end + (long) i * OFFSET_BYTES) & 0xffff;
+            int offset = Segments.u16(bytes, end + (long) i * OFFSET_BYTES) & 0xffff;
             long next = at < end ? endChecked(bytes, at, end) : -1;
             if (start + offset != at || next < 0) {
                 throw new LogKVException.Corruption(

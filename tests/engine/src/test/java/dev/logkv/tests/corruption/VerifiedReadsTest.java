@@ -283,7 +283,8 @@ final class VerifiedReadsTest {
         return used;
     }
 
+    /** Neighbors share their first eight bytes, so a search of the index reads separators too. */
     private static byte[] key(int number) {
-        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+        return ByteBuffer.allocate(12).putLong(number / 50).putInt(number).array();
     }
 }
