@@ -40,6 +40,22 @@ class WriteStallTest {
         }
     }
 
+    @Test
+    void stall_letsABlockedClientTimeOut() {
+        try (LogKV store = LogKV.inMemory();
+                var server =
+                        LogKVServer.start(
+                                store, ServerOptions.builder().port(0).build(), Stalling::new);
+                var popper = new RespClient(server.address())) {
+            // The PING's reply leaves with the round in which the pop blocks.
+            popper.sendRaw("PING\r\nBLPOP queue 0.3\r\n");
+            assertThat(popper.read()).isEqualTo("+PONG");
+            isStalled = true;
+
+            assertThat(popper.read()).isEqualTo("*nil");
+        }
+    }
+
     private final class Stalling implements Committer {
         private final Committer real;
 

@@ -2,6 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
@@ -13,7 +14,9 @@ import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -40,7 +43,7 @@ public final class Parking {
     /** More blocks would evict each other before the retry. */
     private static final int READS_MAX = 4096;
 
-    /** For how many requests one that needed a second park makes rehearsals the first step. */
+    /** How many misses of a command are rehearsed at once, after one has needed a second park. */
     private static final int EAGER_REQUESTS = 64;
 
     private final Loaders loaders;
@@ -50,7 +53,8 @@ public final class Parking {
     private final int commandBytesMax;
     private final int readsMax;
 
-    private int eagerRequests;
+    /** For each command, how many of its next misses are rehearsed at once. */
+    private final Map<Command, Integer> eagerRequests = new HashMap<>();
 
     /**
      * Creates it, without any threads yet.
@@ -144,17 +148,17 @@ public final class Parking {
         }
     }
 
-    /** The missing block alone is the cheapest guess, and is right for a short string. */
+    /** The missing block alone is the cheapest guess, and is right for most point reads. */
     private void addMissed(
             Prefetch prefetch, Lane lane, Step step, CacheMiss miss, Retry retry, boolean nested) {
         List<byte[]> keys = step.keys();
         boolean isFirst = retry.parks() == 0 && !nested;
-        boolean isPlain = step.isShallow() && keys.size() == 1 && !nested;
+        boolean isPlain = keys.size() == 1 && !nested;
         if (isPlain && retry.parks() == 1) {
-            eagerRequests = EAGER_REQUESTS; // as for values that are stored apart from their keys
+            eagerRequests.put(step.command(), EAGER_REQUESTS);
         }
         boolean rehearses =
-                !isFirst || !step.isShallow() || keys.isEmpty() || (isPlain && isEager());
+                !isFirst || keys.isEmpty() || (isPlain ? isEager(step) : !step.isShallow());
         prefetch.add(
                 rehearses && step.isRehearsable()
                         ? lane.rehearsals().after(miss, step, retry::giveUp)
@@ -164,10 +168,11 @@ public final class Parking {
         }
     }
 
-    private boolean isEager() {
-        boolean isEager = eagerRequests > 0;
-        eagerRequests -= isEager ? 1 : 0;
-        return isEager;
+    private boolean isEager(Step step) {
+        int left =
+                eagerRequests.getOrDefault(step.command(), step.isShallow() ? 0 : EAGER_REQUESTS);
+        eagerRequests.put(step.command(), Math.max(0, left - 1));
+        return left > 0;
     }
 
     private static boolean nests(Run request) {
