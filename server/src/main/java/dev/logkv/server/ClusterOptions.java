@@ -2,6 +2,7 @@ package dev.logkv.server;
 
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.spi.NodeSettings;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,19 +11,28 @@ import org.jspecify.annotations.Nullable;
  * @param shards set to found a cluster
  * @param member set to join one
  * @param lostCluster set to found one from what a node has of that cluster
+ * @param peers not empty to found a cluster with them, or to join theirs
+ * @param peerShards the number of shards of a cluster that the peers found
  */
 record ClusterOptions(
         @Nullable Integer shards,
         @Nullable Endpoint member,
         @Nullable String lostCluster,
         @Nullable Integer raftPort,
-        @Nullable String host,
-        NodeSettings.@Nullable Credentials credentials) {
+        @Nullable NodeName advertised,
+        NodeSettings.@Nullable Credentials credentials,
+        List<NodeName> peers,
+        int peerShards,
+        NodeSettings.Policy policy) {
 
     ClusterOptions {
         if (shards != null && member != null) {
             throw new IllegalArgumentException(
                     "a node either founds a cluster or joins one, not both");
+        }
+        if (!peers.isEmpty() && (shards != null || member != null)) {
+            throw new IllegalArgumentException(
+                    "a node with peers founds or joins their cluster by itself");
         }
         if (lostCluster != null && (shards != null || member != null)) {
             throw new IllegalArgumentException(
@@ -31,10 +41,13 @@ record ClusterOptions(
     }
 
     boolean foundsOrJoins() {
-        return shards != null || member != null || lostCluster != null;
+        return shards != null || member != null || lostCluster != null || !peers.isEmpty();
     }
 
     boolean describesNode() {
-        return raftPort != null || host != null || credentials != null;
+        return raftPort != null
+                || advertised != null
+                || credentials != null
+                || !policy.equals(NodeSettings.Policy.DEFAULT);
     }
 }

@@ -238,6 +238,11 @@ public final class LogKVServer implements AutoCloseable {
         return listener.address();
     }
 
+    /** Returns whether this is a node that knows that it was removed from its cluster. */
+    public boolean isRemoved() {
+        return cluster != null && cluster.topology().member(cluster.topology().self()) == null;
+    }
+
     /** Returns the address of the HTTP port, if there is one. */
     public Optional<InetSocketAddress> httpAddress() {
         return Optional.ofNullable(http).map(HttpPort::address);

@@ -20,9 +20,12 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +36,17 @@ final class NodeStartup {
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A container's name may resolve only some time after its start. */
+    private static final int RESOLVE_SECONDS_MAX = 300;
+
     private final Path directory;
     private final ClusterProvider provider;
     private final ClusterOptions given;
     private final @Nullable NodeAddress recorded;
+
+    /** The ports that the node binds, with the advertised host. */
+    private final NodeAddress bound;
+
     private final NodeAddress address;
     private final ServerOptions options;
 
@@ -50,25 +60,33 @@ final class NodeStartup {
         this.provider = provider;
         given = options.cluster();
         recorded = provider.recordedAddress(directory).orElse(null);
-        address = recorded == null ? newAddress(options) : checkedAddress(recorded, options);
+        NodeName name = given.advertised();
+        if (recorded == null) {
+            bound = newAddress(options);
+            address = name == null ? bound : name.completeLike(bound);
+        } else {
+            bound = checkedAddress(recorded, options);
+            address = checkedName(recorded, bound);
+        }
         InetAddress bind =
                 Objects.requireNonNullElseGet(
                         options.ports().bind(), () -> resolve(address.host()));
-        this.options = options.listeningOn(bind, address.port());
+        this.options = options.listeningOn(bind, bound.port());
         if (!bind.isLoopbackAddress() && given.credentials() == null) {
             throw new IllegalArgumentException(
                     "a node on %s requires cluster TLS (a certificate, a key and a CA), because other machines can reach its Raft port"
                             .formatted(bind.getHostAddress()));
         }
-        if (given.credentials() != null) {
+        if (given.credentials() != null
+                && (recorded != null || name != null || given.peers().isEmpty())) {
             NodeCertificate.check(given.credentials().chain().getFirst(), address.host());
         }
         InetSocketAddress http = options.httpAddress();
-        if (address.raftPort() == address.port()
-                || (http != null && http.getPort() == address.raftPort())) {
+        if (bound.raftPort() == bound.port()
+                || (http != null && http.getPort() == bound.raftPort())) {
             throw new IllegalArgumentException(
                     "the Raft port is %s; it must differ from the client and HTTP ports"
-                            .formatted(address.raftPort()));
+                            .formatted(bound.raftPort()));
         }
     }
 
@@ -108,7 +126,9 @@ final class NodeStartup {
                         options::storeOptions,
                         options.storeOptions().build().memoryBudget(),
                         options.clock(),
-                        preparer));
+                        preparer,
+                        bound.raftPort(),
+                        given.policy()));
     }
 
     private static ClusterProvider loadProvider() {
@@ -126,7 +146,7 @@ final class NodeStartup {
             throw new IllegalArgumentException(
                     "the port is 0, but a node needs a fixed one, which other nodes tell clients");
         }
-        if (given.host() == null && clients.getAddress().isAnyLocalAddress()) {
+        if (host() == null && given.peers().isEmpty() && clients.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException(
                     "a node that listens on all addresses must advertise the host at which clients and other nodes reach it");
         }
@@ -138,25 +158,54 @@ final class NodeStartup {
                             .formatted(raftPort));
         }
         return new NodeAddress(
-                Objects.requireNonNullElse(
-                        given.host(), NetUtil.toAddressString(clients.getAddress())),
+                Objects.requireNonNullElse(host(), NetUtil.toAddressString(clients.getAddress())),
                 clients.getPort(),
                 raftPort);
     }
 
+    private @Nullable String host() {
+        return given.advertised() == null ? null : given.advertised().host();
+    }
+
+    /** Returns whether the options may name other ports than those that the node binds. */
+    private boolean advertisesPorts() {
+        return !given.peers().isEmpty()
+                || (given.advertised() != null && given.advertised().port() != null);
+    }
+
+    /**
+     * Returns the address of a member. Only a recovery changes it, as no other node knows it yet.
+     */
+    private NodeAddress checkedName(NodeAddress fixed, NodeAddress ports) {
+        NodeName name = given.advertised();
+        if (given.lostCluster() != null) {
+            return name != null ? name.completeLike(ports) : advertisesPorts() ? fixed : ports;
+        }
+        if (name != null) {
+            checkSame("advertised host", name.host(), fixed.host());
+            checkSame("advertised port", name.port(), fixed.port());
+            checkSame("advertised Raft port", name.raftPort(), fixed.raftPort());
+        }
+        return fixed;
+    }
+
     private NodeAddress checkedAddress(NodeAddress fixed, ServerOptions options) {
-        if (given.lostCluster() != null) { // no other node knows the address yet
+        if (advertisesPorts()) {
+            // The same options bind the same ports as at the first start.
+            NodeAddress ports = newAddress(options);
+            return new NodeAddress(fixed.host(), ports.port(), ports.raftPort());
+        }
+        if (given.lostCluster() != null) {
             return new NodeAddress(
-                    Objects.requireNonNullElse(given.host(), fixed.host()),
+                    Objects.requireNonNullElse(host(), fixed.host()),
                     Objects.requireNonNullElse(options.ports().port(), fixed.port()),
                     Objects.requireNonNullElse(given.raftPort(), fixed.raftPort()));
         }
         checkSame("port", options.ports().port(), fixed.port());
         checkSame("Raft port", given.raftPort(), fixed.raftPort());
-        checkSame("advertised host", given.host(), fixed.host());
         // Other bind addresses may differ from the host, behind NAT.
         InetAddress bind = options.ports().bind();
-        if (given.host() == null && bind != null && bind.isLoopbackAddress()) {
+        if (host() == null && bind != null && bind.isLoopbackAddress()) {
             checkSame(
                     "address",
                     NetUtil.toAddressString(bind),
@@ -173,13 +222,39 @@ final class NodeStartup {
         }
     }
 
-    private static InetAddress resolve(String host) {
-        try {
-            return InetAddress.getAllByName(host)[0];
-        } catch (UnknownHostException e) {
-            String message = "cannot resolve the node's host " + host;
-            throw new UncheckedIOException(message, new IOException(message, e));
+    private InetAddress resolve(String host) {
+        for (int seconds = 0; ; seconds++) {
+            try {
+                return InetAddress.getAllByName(host)[0];
+            } catch (UnknownHostException e) {
+                String message = "cannot resolve the node's host " + host;
+                if (given.peers().isEmpty()
+                        || seconds == RESOLVE_SECONDS_MAX
+                        || Thread.currentThread().isInterrupted()) {
+                    throw new UncheckedIOException(message, new IOException(message, e));
+                }
+                if (seconds == 0) {
+                    System.getLogger(NodeStartup.class.getName())
+                            .log(System.Logger.Level.WARNING, message + " yet");
+                }
+                LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            }
         }
+    }
+
+    private NodeSettings.Bootstrap bootstrap() {
+        List<NodeAddress> peers =
+                given.peers().stream()
+                        .map(peer -> peer.completeLike(bound))
+                        .distinct()
+                        .sorted(Comparator.comparing(NodeAddress::forNodes))
+                        .toList();
+        boolean isNamed = given.advertised() != null;
+        return new NodeSettings.Bootstrap(
+                peers,
+                given.peerShards(),
+                isNamed || !options.address().getAddress().isAnyLocalAddress() ? address : null,
+                isNamed);
     }
 
     private NodeSettings.Start start() {
@@ -188,6 +263,9 @@ final class NodeStartup {
         }
         if (given.lostCluster() != null) {
             return new NodeSettings.Recover(given.lostCluster());
+        }
+        if (!given.peers().isEmpty() && recorded == null) {
+            return bootstrap();
         }
         Endpoint member = given.member();
         return member == null

@@ -186,7 +186,12 @@ public final class ServerOptions {
         private @Nullable Endpoint member;
         private @Nullable String lostCluster;
         private @Nullable Integer raftPort;
-        private @Nullable String advertisedHost;
+        private @Nullable NodeName advertised;
+        private List<NodeName> peers = List.of();
+        private int peerShards = 1;
+        private String zone = NodeSettings.Policy.DEFAULT.zone();
+        private Duration electionTimeout = NodeSettings.Policy.DEFAULT.electionTimeout();
+        private Duration repairAfter = NodeSettings.Policy.DEFAULT.repairAfter();
         private NodeSettings.@Nullable Credentials clusterTls;
 
         private Builder() {}
@@ -406,6 +411,24 @@ public final class ServerOptions {
         }
 
         /**
+         * Makes this a node of the cluster of some peers. All nodes get the same arguments at every
+         * start. A node with an empty directory joins the cluster that any peer has. If all answer
+         * and none has one, they found it together. Until then, the start waits.
+         *
+         * @param peers each as {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}. By default, a Raft
+         *     port is as far from its client port as this node's
+         * @param shards those of a new cluster
+         */
+        public Builder clusterPeers(List<String> peers, int shards) {
+            if (peers.isEmpty()) {
+                throw new IllegalArgumentException("the list of peers is empty");
+            }
+            this.peers = peers.stream().map(NodeName::parse).toList();
+            peerShards = (int) checked("shards", shards, 1, SHARDS_MAX);
+            return this;
+        }
+
+        /**
          * Founds a new cluster from a member's directory, after its cluster has lost the majority
          * for good. Writes that only the lost nodes had are gone. All other nodes must be stopped,
          * and the directory must have every shard. The node's address may change.
@@ -447,15 +470,52 @@ public final class ServerOptions {
         /**
          * Sets the host name or IP address at which clients and other nodes reach this node. The
          * default is the {@linkplain #bind bind address}, unless that is the wildcard address.
+         *
+         * @param host may be {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}, if others reach the
+         *     node at other ports than it binds. Every start then needs it
          */
         public Builder advertise(String host) {
-            if (Endpoint.checkHost(host).matches("[0.]+|[0:]+")) {
+            advertised = NodeName.parse(host);
+            return this;
+        }
+
+        /**
+         * Sets the node's zone, such as a rack. The replicas of a shard are kept in different
+         * zones. The cluster remembers it.
+         */
+        public Builder zone(String name) {
+            if (!name.matches("[\\w.-]{1,64}")) {
                 throw new IllegalArgumentException(
-                        "cannot advertise "
-                                + host
-                                + "; give an address that others can connect to");
+                        "the zone is '"
+                                + name
+                                + "'; must be 1 to 64 letters, digits, hyphens, dots or underscores");
             }
-            advertisedHost = host;
+            zone = name;
+            return this;
+        }
+
+        /**
+         * Sets how long a follower waits for its leader before an election, from 0.2 to 60 seconds.
+         * The default is 0.6. It grows by itself on slow disks, and after failed elections.
+         */
+        public Builder electionTimeout(Duration timeout) {
+            checked("the election timeout in milliseconds", timeout.toMillis(), 200, 60_000);
+            electionTimeout = timeout;
+            return this;
+        }
+
+        /**
+         * Sets how long a member may be silent before spare nodes take over its replicas. The
+         * default is ten minutes, and the minimum five seconds. The leader of shard 0 applies its
+         * value.
+         */
+        public Builder repairAfter(Duration silence) {
+            checked(
+                    "the time before a repair in seconds",
+                    silence.toSeconds(),
+                    5,
+                    Integer.MAX_VALUE);
+            repairAfter = silence;
             return this;
         }
 
@@ -512,7 +572,15 @@ public final class ServerOptions {
                             scrubBytesPerSecond),
                     new UserOptions(password, aclFile, joinLogin),
                     new ClusterOptions(
-                            shards, member, lostCluster, raftPort, advertisedHost, clusterTls),
+                            shards,
+                            member,
+                            lostCluster,
+                            raftPort,
+                            advertised,
+                            clusterTls,
+                            peers,
+                            peerShards,
+                            new NodeSettings.Policy(zone, electionTimeout, repairAfter)),
                     scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
                     Limits.of(clientsMax, memoryBytes, roundNanosMax),
                     notifications,

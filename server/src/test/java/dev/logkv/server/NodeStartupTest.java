@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,10 +101,13 @@ class NodeStartupTest {
         refuses(founder().port(7001).httpPort(17_001), "Raft port is 17001");
         refuses(founder().bind(address("0.0.0.0")).password("secret"), "must advertise");
         refuses(founder().join("db1", 6379), "not both");
+        refuses(founder().advertise("db_4"), "cannot connect to");
+        refuses(founder().advertise("127.0.0.400"), "cannot connect to");
+        refuses(founder().clusterPeers(List.of("db1:6379"), 1), "by itself");
         assertThatThrownBy(() -> founder().clusterInit(257)).hasMessageContaining("shards is 257");
         assertThatThrownBy(() -> founder().advertise("::"))
                 .hasMessageContaining("cannot advertise");
-        assertThatThrownBy(() -> founder().advertise("db1:6379"))
+        assertThatThrownBy(() -> founder().advertise("redis://db1"))
                 .hasMessageContaining("not a host");
     }
 

@@ -1,6 +1,8 @@
 package dev.logkv.cli.serve;
 
+import dev.logkv.cli.option.DurationConverter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +10,15 @@ import picocli.CommandLine.Option;
 
 /** The options of the {@code serve} command for a node of a cluster, as given. */
 final class NodeArguments {
+
+    @Option(
+            names = "--cluster-peers",
+            paramLabel = "HOST:PORT,...",
+            description =
+                    "Client ports of the cluster's first nodes, the same on every node and at every"
+                            + " start. With an empty DIR, join their cluster, or found it once all"
+                            + " answer.")
+    @Nullable String peers;
 
     @Option(
             names = "--cluster-init",
@@ -61,11 +72,36 @@ final class NodeArguments {
 
     @Option(
             names = "--advertise",
-            paramLabel = "HOST",
+            paramLabel = "HOST[:PORT[@RAFTPORT]]",
             description =
                     "Host name or IP address at which clients and other nodes reach this node."
-                            + " Default: that of --bind, unless it is 0.0.0.0.")
+                            + " Default: its entry in --cluster-peers, or the address of --bind.")
     @Nullable String host;
+
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description =
+                    "This node's rack or zone. A shard's replicas are kept in different ones.")
+    @Nullable String zone;
+
+    @Option(
+            names = "--repair-after",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Give the replicas of a node that is silent for this long to spare nodes."
+                            + " Default: 10m.")
+    @Nullable Duration repairAfter;
+
+    @Option(
+            names = "--election-timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "How long a follower waits for its leader; raise it on a slow network."
+                            + " Default: 600ms.")
+    @Nullable Duration electionTimeout;
 
     @Option(
             names = "--cluster-tls-cert",
@@ -91,11 +127,20 @@ final class NodeArguments {
     @Nullable Path authorities;
 
     boolean foundsOrJoins() {
-        return founds || member != null;
+        return founds || member != null || peers != null;
     }
 
     /** Returns whether an option is given that any start of a node may have. */
     boolean describesNode() {
-        return Stream.of(raftPort, host, certificates, key, authorities).anyMatch(Objects::nonNull);
+        return Stream.of(
+                        raftPort,
+                        host,
+                        zone,
+                        repairAfter,
+                        electionTimeout,
+                        certificates,
+                        key,
+                        authorities)
+                .anyMatch(Objects::nonNull);
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.server.client.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ final class NodeOptions {
         if (bind != null && (isMember || given.foundsOrJoins())) {
             checkBind(given, bind, isMember);
         }
+        if (given.peers != null) {
+            options.clusterPeers(
+                    List.of(given.peers.strip().split("\\s*,\\s*")),
+                    Objects.requireNonNullElse(given.shards, 1));
+        }
         if (given.founds) {
             options.clusterInit(Objects.requireNonNullElse(given.shards, 0));
         }
@@ -66,14 +72,31 @@ final class NodeOptions {
         if (given.host != null) {
             options.advertise(given.host);
         }
+        addPolicy(given, options);
         addTls(given.certificates, given.key, given.authorities, options);
+    }
+
+    private static void addPolicy(NodeArguments given, ServerOptions.Builder options) {
+        if (given.zone != null) {
+            options.zone(given.zone);
+        }
+        if (given.electionTimeout != null) {
+            options.electionTimeout(given.electionTimeout);
+        }
+        if (given.repairAfter != null) {
+            options.repairAfter(given.repairAfter);
+        }
     }
 
     private static void checkStart(NodeArguments given, boolean isMember) {
         if (given.founds && given.member != null) {
             throw CommandFailure.usage("give either --cluster-init or --join, not both");
         }
-        if (given.lostCluster != null && (given.foundsOrJoins() || !isMember)) {
+        if (given.peers != null && (given.founds || given.member != null)) {
+            throw CommandFailure.usage(
+                    "--cluster-peers founds or joins a cluster by itself; omit --cluster-init and --join");
+        }
+        if (given.lostCluster != null && (given.founds || given.member != null || !isMember)) {
             throw CommandFailure.usage(
                     "--cluster-recover needs the directory of a member, and neither --cluster-init nor --join");
         }
@@ -81,8 +104,8 @@ final class NodeOptions {
             throw CommandFailure.usage(
                     "the directory already belongs to a cluster; start the node without --cluster-init");
         }
-        if (given.shards != null && !given.founds) {
-            throw CommandFailure.usage("--shards needs --cluster-init");
+        if (given.shards != null && !given.founds && given.peers == null) {
+            throw CommandFailure.usage("--shards needs --cluster-init or --cluster-peers");
         }
         if (given.shards != null) {
             NumberOption.checked("--shards", given.shards, 1, SHARDS_MAX);
@@ -94,7 +117,7 @@ final class NodeOptions {
     }
 
     private static void checkBind(NodeArguments given, InetAddress bind, boolean isMember) {
-        if (bind.isAnyLocalAddress() && given.host == null && !isMember) {
+        if (bind.isAnyLocalAddress() && given.host == null && given.peers == null && !isMember) {
             throw CommandFailure.usage(
                     "a node on all addresses needs --advertise HOST, at which clients and other nodes reach it");
         }

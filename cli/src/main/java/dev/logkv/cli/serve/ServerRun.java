@@ -21,6 +21,7 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,6 +58,9 @@ final class ServerRun {
             throws IOException {
         ServerLog.install(context.isDebug());
         boolean isMember = ClusterProvider.isMember(store.directory());
+        if (isMember || given.node.foundsOrJoins()) {
+            limitNameCaches(); // before the first lookup
+        }
         ServerSettings settings =
                 ServerSettings.of(given, isMember, context.streams(), ServerLog::warn);
         var run = new ServerRun(given, store, settings, stop);
@@ -95,8 +99,13 @@ final class ServerRun {
                         limitStop();
                         close(server);
                     });
-            reportStart(" as a node of a cluster", "on a majority before the reply");
-            reportReady(server);
+            if (server.isRemoved()) {
+                ServerLog.warn(
+                        "this directory belongs to a node that was removed from its cluster. Delete it; with an empty directory, the node can join again");
+            } else {
+                reportStart(" as a node of a cluster", "on a majority before the reply");
+                reportReady(server);
+            }
             try {
                 server.awaitClose();
             } finally {
@@ -105,6 +114,16 @@ final class ServerRun {
         } catch (IllegalStateException e) {
             throw CommandFailure.unusable(e);
         }
+    }
+
+    /**
+     * A node's name may resolve late, or to a new address. The JDK and gRPC would cache it for 30
+     * s.
+     */
+    private static void limitNameCaches() {
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        System.getProperties().putIfAbsent("networkaddress.cache.ttl", "2");
     }
 
     private static void limitStop() {

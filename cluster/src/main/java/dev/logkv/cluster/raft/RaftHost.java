@@ -63,7 +63,7 @@ public final class RaftHost implements Closeable {
                     "cannot listen on the Raft port "
                             + settings.bind().getHostAddress()
                             + ":"
-                            + settings.address().raftPort()
+                            + settings.raftPort()
                             + ": "
                             + Problems.rootMessage(e),
                     e);

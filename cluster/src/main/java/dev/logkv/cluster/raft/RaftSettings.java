@@ -79,7 +79,7 @@ final class RaftSettings {
         GrpcConfigKeys.setUseEpoll(properties, false);
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("16MB"));
         GrpcConfigKeys.Server.setHost(properties, node.bind().getHostAddress());
-        GrpcConfigKeys.Server.setPort(properties, node.address().raftPort());
+        GrpcConfigKeys.Server.setPort(properties, node.raftPort());
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
     }
 

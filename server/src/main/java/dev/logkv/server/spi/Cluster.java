@@ -29,6 +29,16 @@ public interface Cluster extends AutoCloseable {
      */
     CompletableFuture<@Nullable Void> remove(String memberId);
 
+    /** Keeps a member that is being removed, with the replicas that no other has taken over. */
+    default CompletableFuture<@Nullable Void> cancelRemoval(String memberId) {
+        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
+    }
+
+    /** Makes one of a shard's assigned members its preferred leader, which then takes over. */
+    default CompletableFuture<@Nullable Void> moveLeader(int shard, String memberId) {
+        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
+    }
+
     /**
      * Reassigns one replica or leader, which then moves in the background. Call it again when all
      * shards are {@linkplain Topology.Shard#isSettled settled}.

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  * What a node of a cluster starts with.
  *
  * @param bind the address on which the Raft port listens
+ * @param address as advertised
  * @param credentials for mutual TLS between nodes; null only if the bind address is loopback
  * @param storeOptions returns new options for the shard's store in a directory
  * @param memoryBytes the budget for the memtables of all shards together
  * @param preparer makes a store ready to be served as a shard, before a cluster is founded with it;
  *     throws {@link IllegalStateException} if it cannot be
+ * @param raftPort the Raft port that is bound
  */
 public record NodeSettings(
         Path directory,
@@ -32,7 +35,45 @@ public record NodeSettings(
         Function<Path, Options.Builder> storeOptions,
         long memoryBytes,
         InstantSource clock,
-        Consumer<LogKV> preparer) {
+        Consumer<LogKV> preparer,
+        int raftPort,
+        Policy policy) {
+    /** Creates settings that bind the advertised Raft port, with the default policy. */
+    public NodeSettings(
+            Path directory,
+            Start start,
+            InetAddress bind,
+            NodeAddress address,
+            @Nullable Credentials credentials,
+            Function<Path, Options.Builder> storeOptions,
+            long memoryBytes,
+            InstantSource clock,
+            Consumer<LogKV> preparer) {
+        this(
+                directory,
+                start,
+                bind,
+                address,
+                credentials,
+                storeOptions,
+                memoryBytes,
+                clock,
+                preparer,
+                address.raftPort(),
+                Policy.DEFAULT);
+    }
+
+    /**
+     * How the node guards against failures.
+     *
+     * @param zone empty to keep the recorded one, if there is one
+     * @param electionTimeout how long a follower waits for its leader, at least
+     * @param repairAfter how long a member may be silent before it loses its replicas
+     */
+    public record Policy(String zone, Duration electionTimeout, Duration repairAfter) {
+        public static final Policy DEFAULT =
+                new Policy("", Duration.ofMillis(600), Duration.ofMinutes(10));
+    }
 
     /** How the node becomes a member. */
     public sealed interface Start {}
@@ -54,6 +95,21 @@ public record NodeSettings(
      *     again after a failure
      */
     public record Join(Supplier<String> member) implements Start {}
+
+    /**
+     * Joins the cluster of some peers, or founds one with all of them, unless the directory already
+     * belongs to a member. The node's address is that of the peer that turns out to be itself.
+     *
+     * @param shards those of a new cluster
+     * @param fallback the address of a node that is not among the peers; null if it has none
+     * @param isFallbackGiven whether it may be used before all peers are known to be other nodes
+     */
+    public record Bootstrap(
+            List<NodeAddress> peers,
+            int shards,
+            @Nullable NodeAddress fallback,
+            boolean isFallbackGiven)
+            implements Start {}
 
     /**
      * Founds a new cluster from a member's directory, after its cluster has lost the majority.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param self this node's id
  * @param members in the order in which they joined
  * @param shards by index, and thus by slot
- * @param settings the replicated parameters of {@code CONFIG}
+ * @param settings the replicated parameters of {@code CONFIG}, and the cluster's own
  */
 public record Topology(
         UUID clusterId,
@@ -23,9 +23,17 @@ public record Topology(
         Map<String, String> settings) {
     public static final int SLOTS = 16_384;
 
+    /** The setting that has the {@link #format}. On disk: never change. */
+    public static final String FORMAT = "format";
+
     /** Returns the first slot of a shard; for {@code shard == shards}, the number of slots. */
     public static int firstSlot(int shard, int shards) {
         return Math.ceilDiv(shard * SLOTS, shards);
+    }
+
+    /** Returns the newest format that all members support. It never decreases. */
+    public int format() {
+        return Integer.parseInt(settings.getOrDefault(FORMAT, "1"));
     }
 
     public Shard shardOf(int slot) {
@@ -41,10 +49,14 @@ public record Topology(
      * A node.
      *
      * @param id 40 hexadecimal digits
-     * @param isReachable whether it has reported recently; if not, the numbers are old or zero
+     * @param isReachable whether it answers this node; if not, the numbers are old or zero
      * @param isLeaving whether it is being removed
      * @param headroomBytes how much more data its disk takes
      * @param clockOffsetMillis how far its clock is ahead of this node's
+     * @param zone empty if it has none
+     * @param isStopping whether it has begun to shut down
+     * @param fsyncMillis how long its fsyncs take, or how long the current one has been waiting
+     * @param unreached the ids of the members that do not answer it
      */
     public record Member(
             String id,
@@ -52,7 +64,38 @@ public record Topology(
             boolean isReachable,
             boolean isLeaving,
             long headroomBytes,
-            long clockOffsetMillis) {}
+            long clockOffsetMillis,
+            String zone,
+            boolean isStopping,
+            long fsyncMillis,
+            List<String> unreached) {
+        /** A disk whose fsyncs take this long is slow, and its node leads only if no other can. */
+        public static final long SLOW_FSYNC_MILLIS = 500;
+
+        /** A disk whose fsync has been waiting for this long hangs. */
+        public static final long HUNG_FSYNC_MILLIS = 5_000;
+
+        /** Creates a member without a zone, whose disk and connections work. */
+        public Member(
+                String id,
+                NodeAddress address,
+                boolean isReachable,
+                boolean isLeaving,
+                long headroomBytes,
+                long clockOffsetMillis) {
+            this(
+                    id,
+                    address,
+                    isReachable,
+                    isLeaving,
+                    headroomBytes,
+                    clockOffsetMillis,
+                    "",
+                    false,
+                    0,
+                    List.of());
+        }
+    }
 
     /**
      * A range of slots and its replicas.
@@ -79,6 +122,8 @@ public record Topology(
      * @param lag the number of log entries that it is behind the leader
      * @param bytes the size of its store, or what it has received of a snapshot
      * @param snapshotBytes the size of the snapshot that it is receiving, or 0
+     * @param isCurrent whether it has proven that it keeps up: it hears from the leader, and since
+     *     its node's start it has applied all that the leader had applied a few seconds ago
      */
     public record Copy(
             String member,
@@ -86,7 +131,26 @@ public record Topology(
             long appliedIndex,
             long lag,
             long bytes,
-            long snapshotBytes) {}
+            long snapshotBytes,
+            boolean isCurrent) {
+        /** Creates a replica that is current if it votes. */
+        public Copy(
+                String member,
+                Role role,
+                long appliedIndex,
+                long lag,
+                long bytes,
+                long snapshotBytes) {
+            this(
+                    member,
+                    role,
+                    appliedIndex,
+                    lag,
+                    bytes,
+                    snapshotBytes,
+                    role == Role.LEADER || role == Role.FOLLOWER);
+        }
+    }
 
     /** What a replica does. */
     public enum Role {
