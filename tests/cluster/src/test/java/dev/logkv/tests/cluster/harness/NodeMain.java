@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,6 +82,13 @@ public final class NodeMain {
             case "httpPort" -> options.httpPort(Integer.parseInt(value));
             case "init" -> options.clusterInit(Integer.parseInt(value));
             case "join" -> options.join(parts[0], Integer.parseInt(parts[1]));
+            case "peers" -> // SHARDS,HOST:PORT,...
+                    options.clusterPeers(
+                            List.of(parts).subList(1, parts.length), Integer.parseInt(parts[0]));
+            case "advertise" -> options.advertise(value);
+            case "zone" -> options.zone(value);
+            case "repairAfter" -> options.repairAfter(Duration.parse(value));
+            case "electionTimeout" -> options.electionTimeout(Duration.parse(value));
             case "recover" -> options.clusterRecover(value);
             case "password" -> options.password(value);
             case "scripts" -> options.scripts(Boolean.parseBoolean(value));
