@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostCluster set to found one from what a node has of that cluster
  * @param peers not empty to found a cluster with them, or to join theirs
  * @param peerShards the number of shards of a cluster that the peers found
+ * @param sentinelName set to serve Sentinel clients
  */
 record ClusterOptions(
         @Nullable Integer shards,
@@ -23,7 +24,8 @@ record ClusterOptions(
         NodeSettings.@Nullable Credentials credentials,
         List<NodeName> peers,
         int peerShards,
-        NodeSettings.Policy policy) {
+        NodeSettings.Policy policy,
+        @Nullable String sentinelName) {
 
     ClusterOptions {
         if (shards != null && member != null) {
@@ -38,6 +40,15 @@ record ClusterOptions(
             throw new IllegalArgumentException(
                     "a node that recovers a cluster neither founds nor joins one");
         }
+        checkSentinel(sentinelName, shards == null ? peerShards : shards);
+    }
+
+    /** Fails if Sentinel clients, which know only one primary, could not reach all keys. */
+    static void checkSentinel(@Nullable String sentinelName, int shards) {
+        if (sentinelName != null && shards > 1) {
+            throw new IllegalArgumentException(
+                    "a Sentinel name needs a cluster with one shard, not " + shards);
+        }
     }
 
     boolean foundsOrJoins() {
@@ -48,6 +59,7 @@ record ClusterOptions(
         return raftPort != null
                 || advertised != null
                 || credentials != null
+                || sentinelName != null
                 || !policy.equals(NodeSettings.Policy.DEFAULT);
     }
 }

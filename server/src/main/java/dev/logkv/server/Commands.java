@@ -17,6 +17,7 @@ import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.InfoCommand;
 import dev.logkv.server.control.PubSubCommands;
 import dev.logkv.server.control.ScriptCommands;
+import dev.logkv.server.control.SentinelCommands;
 import dev.logkv.server.control.ServerCommands;
 import dev.logkv.server.control.Settings;
 import dev.logkv.server.control.TrackingCommands;
@@ -61,7 +62,8 @@ final class Commands {
         declare(
                 core.commands(),
                 Receiver.of(new Server(core.node(), deployment, core.scripts())),
-                deployment.cluster() != null);
+                deployment.cluster() != null,
+                deployment.sentinelName() != null);
     }
 
     /** Returns whether a name in any case is that of a command with {@link Flag#NEEDS_SESSION}. */
@@ -73,16 +75,21 @@ final class Commands {
     /** Returns the rows, without handlers that could run. */
     static CommandTable inspect(boolean isClustered) {
         var table = new CommandTable();
-        declare(table, Receiver.absent(), isClustered);
+        declare(table, Receiver.absent(), isClustered, isClustered);
         return table;
     }
 
     /** {@code COMMAND} lists the commands in this order. */
-    private static void declare(CommandTable table, Receiver<Server> server, boolean isClustered) {
+    private static void declare(
+            CommandTable table, Receiver<Server> server, boolean isClustered, boolean isSentinel) {
         var nodeLimits = new StreamNodeLimits();
         Receiver<Node> node = server.map(Server::node);
         ConnectionCommands.declare(
-                table, node.map(n -> new ConnectionCommands(n.clients(), n.acl(), n.cluster())));
+                table,
+                server.map(
+                        s ->
+                                new ConnectionCommands(
+                                        s.node().clients(), s.node().acl(), s.deployment())));
         ClientCommands.declare(table, node.map(n -> new ClientCommands(n.clients(), n.pause())));
         ClientListCommands.declare(
                 table, node.map(n -> new ClientListCommands(n.clients(), n.pubSub(), n.acl())));
@@ -92,7 +99,8 @@ final class Commands {
         ConfigCommands.declare(
                 table, server.map(s -> config(s.node(), s.deployment(), nodeLimits)));
         InfoCommand.declare(table, server.map(s -> info(s, table)));
-        ServerCommands.declare(table, node.map(n -> new ServerCommands(n.slowLog(), n.cluster())));
+        ServerCommands.declare(
+                table, server.map(s -> new ServerCommands(s.node().slowLog(), s.deployment())));
         CompactionCommands.declare(
                 table, server.map(s -> new CompactionCommands(s.deployment().compactions())));
         AclCommands.declare(table, node.map(n -> new AclCommands(n.acl(), table)));
@@ -101,6 +109,9 @@ final class Commands {
                     table, node.map(n -> new ClusterCommands(Objects.requireNonNull(n.cluster()))));
         } else {
             ClusterCommands.declareDisabled(table);
+        }
+        if (isSentinel) {
+            SentinelCommands.declare(table, node.map(Commands::sentinel));
         }
 
         KeyCommands.declare(table);
@@ -129,6 +140,12 @@ final class Commands {
                         nodeLimits),
                 node.statistics(),
                 node.cluster());
+    }
+
+    private static SentinelCommands sentinel(Node node) {
+        return new SentinelCommands(
+                Objects.requireNonNull(node.cluster()),
+                Objects.requireNonNull(node.sentinelName()));
     }
 
     private static InfoCommand info(Server server, CommandTable table) {

@@ -86,7 +86,13 @@ public final class LogKVServer implements AutoCloseable {
         sockets = new SocketThreads(loop, options.ports().ioThreads());
         try {
             var node =
-                    Node.create(loop, cluster, options.limits(), options.clock(), options.users());
+                    Node.create(
+                            loop,
+                            cluster,
+                            options.cluster().sentinelName(),
+                            options.limits(),
+                            options.clock(),
+                            options.users());
             node.pubSub().setNotifications(options.notifications());
             Backend home =
                     store == null
@@ -123,6 +129,7 @@ public final class LogKVServer implements AutoCloseable {
                 new Deployment(
                         core.stores(),
                         cluster,
+                        node.sentinelName(),
                         options.durability(),
                         listener::address,
                         options.ports().ioThreads(),
@@ -219,6 +226,8 @@ public final class LogKVServer implements AutoCloseable {
      */
     static LogKVServer start(Cluster cluster, ServerOptions options) {
         try {
+            ClusterOptions.checkSentinel(
+                    options.cluster().sentinelName(), cluster.topology().shards().size());
             return new LogKVServer(null, false, cluster, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {
             try (cluster) {

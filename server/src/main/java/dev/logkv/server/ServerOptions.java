@@ -189,6 +189,7 @@ public final class ServerOptions {
         private @Nullable NodeName advertised;
         private List<NodeName> peers = List.of();
         private int peerShards = 1;
+        private @Nullable String sentinelName;
         private String zone = NodeSettings.Policy.DEFAULT.zone();
         private Duration electionTimeout = NodeSettings.Policy.DEFAULT.electionTimeout();
         private Duration repairAfter = NodeSettings.Policy.DEFAULT.repairAfter();
@@ -484,13 +485,17 @@ public final class ServerOptions {
          * zones. The cluster remembers it.
          */
         public Builder zone(String name) {
-            if (!name.matches("[\\w.-]{1,64}")) {
-                throw new IllegalArgumentException(
-                        "the zone is '"
-                                + name
-                                + "'; must be 1 to 64 letters, digits, hyphens, dots or underscores");
-            }
-            zone = name;
+            zone = checkedName("zone", name);
+            return this;
+        }
+
+        /**
+         * Makes a node of a cluster with one shard serve Redis Sentinel clients instead of Redis
+         * Cluster clients, with the leader as the master of this name. Give it to every node, at
+         * every start.
+         */
+        public Builder sentinelName(String name) {
+            sentinelName = checkedName("Sentinel name", name);
             return this;
         }
 
@@ -580,11 +585,21 @@ public final class ServerOptions {
                             clusterTls,
                             peers,
                             peerShards,
-                            new NodeSettings.Policy(zone, electionTimeout, repairAfter)),
+                            new NodeSettings.Policy(zone, electionTimeout, repairAfter),
+                            sentinelName),
                     scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
                     Limits.of(clientsMax, memoryBytes, roundNanosMax),
                     notifications,
                     clock);
+        }
+
+        private static String checkedName(String subject, String name) {
+            if (!name.matches("[\\w.-]{1,64}")) {
+                throw new IllegalArgumentException(
+                        "the %s is '%s'; must be 1 to 64 letters, digits, hyphens, dots or underscores"
+                                .formatted(subject, name));
+            }
+            return name;
         }
 
         private static long checked(String name, long value, long min, long max) {

@@ -43,46 +43,27 @@ final class ShardPreparation {
      *
      * @param scanned the ids of the stores that were already searched for such values: an adopted
      *     store is prepared both before and after its files move
-     * @throws IllegalStateException if a database other than 0 has keys, or a reserved bucket holds
-     *     other data; nothing was changed
+     * @throws IllegalStateException if a reserved bucket holds other data; nothing was changed
      */
     static void run(LogKV store, Set<UUID> scanned) {
         var overlay = new Overlay(store, Long.MAX_VALUE);
         Layout.initialize(overlay);
         var keyspace = new Keyspace(overlay, new SplittableRandom(), 0);
-        for (int index = 1; index < Keyspace.DATABASES; index++) {
-            long keys = keyspace.database(index).counts().keys();
-            if (keys > 0) {
-                overlay.drain(); // releases the cursors
-                throw new IllegalStateException(
-                        String.format(
-                                Locale.ROOT,
-                                "database %d has keys (%,d), but a cluster has only database 0; nothing was changed. Move or delete them first",
-                                index,
-                                keys));
-            }
-        }
         try {
             new StoreCommitter(store, Durability.SYNC).commit(overlay.drain()).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
         if (scanned.add(store.storeId())) {
-            new ShardPreparation(store).warnOfLargeValues(keyspace.database(0));
+            new ShardPreparation(store).warnOfLargeValues(keyspace);
         }
     }
 
-    private void warnOfLargeValues(Database database) {
-        database.scan(
-                0,
-                Long.MAX_VALUE,
-                _ -> true,
-                item -> {
-                    if (item.type() == Type.STRING) {
-                        check(item.size(), () -> "the key '" + Text.excerpt(item.name()) + "'");
-                    }
-                });
-        Overlay overlay = database.keyspace().overlay();
+    private void warnOfLargeValues(Keyspace keyspace) {
+        for (int index = 0; index < Keyspace.DATABASES; index++) {
+            checkStrings(keyspace.database(index));
+        }
+        Overlay overlay = keyspace.overlay();
         overlay.drain(); // releases the cursor
         overlay.bucketNames().stream()
                 .filter(name -> !name.equals(Layout.KEYS))
@@ -98,6 +79,18 @@ final class ShardPreparation {
                             largeValues,
                             String.join(", ", examples)));
         }
+    }
+
+    private void checkStrings(Database database) {
+        database.scan(
+                0,
+                Long.MAX_VALUE,
+                _ -> true,
+                item -> {
+                    if (item.type() == Type.STRING) {
+                        check(item.size(), () -> "the key '" + Text.excerpt(item.name()) + "'");
+                    }
+                });
     }
 
     private void checkBucket(String bucket) {

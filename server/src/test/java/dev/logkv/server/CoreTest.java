@@ -52,6 +52,7 @@ class CoreTest {
             Node.create(
                     loop,
                     null,
+                    null,
                     Limits.of(10, 64 << 20, Long.MAX_VALUE),
                     InstantSource.system(),
                     UserSource.OPEN);
@@ -65,6 +66,7 @@ class CoreTest {
                 core,
                 new Deployment(
                         core.stores(),
+                        null,
                         null,
                         Durability.BUFFERED,
                         () -> new InetSocketAddress(0),

@@ -66,13 +66,12 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void prepareShard_withKeysInAnotherDatabase_fails() {
+    void prepareShard_withKeysInAnotherDatabase_keepsThem() {
         try (LogKV store = LogKV.inMemory()) {
             fill(store, "SELECT 3", "SET k v");
-            assertThatThrownBy(() -> LogKVServer.shardPreparer().accept(store))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageStartingWith(
-                            "database 3 has keys (1), but a cluster has only database 0");
+            long sequence = store.stats().sequence();
+            LogKVServer.shardPreparer().accept(store);
+            assertThat(store.stats().sequence()).isEqualTo(sequence);
         }
     }
 

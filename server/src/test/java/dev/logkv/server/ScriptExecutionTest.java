@@ -216,7 +216,7 @@ class ScriptExecutionTest {
             node.expect("DBSIZE", ":0");
             node.expect("EVAL PING 0", "+PONG");
             assertThat(node.client().call("EVAL", "SET {a}x 1", 1, "a")).isEqualTo("+OK");
-            assertThat(Stores.counts(node.replica(2)).keys()).isOne();
+            assertThat(Stores.counts(node.replica(2), 0).keys()).isOne();
         }
 
         @Test

@@ -86,6 +86,14 @@ final class NodeArguments {
     @Nullable String zone;
 
     @Option(
+            names = "--sentinel-name",
+            paramLabel = "NAME",
+            description =
+                    "Serve Redis Sentinel clients instead of cluster clients, with the leader as the"
+                            + " master NAME. Needs one shard; give it on every node.")
+    @Nullable String sentinelName;
+
+    @Option(
             names = "--repair-after",
             paramLabel = "TIME",
             converter = DurationConverter.class,
@@ -136,6 +144,7 @@ final class NodeArguments {
                         raftPort,
                         host,
                         zone,
+                        sentinelName,
                         repairAfter,
                         electionTimeout,
                         certificates,

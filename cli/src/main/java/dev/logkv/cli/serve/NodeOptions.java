@@ -72,6 +72,9 @@ final class NodeOptions {
         if (given.host != null) {
             options.advertise(given.host);
         }
+        if (given.sentinelName != null) {
+            options.sentinelName(given.sentinelName);
+        }
         addPolicy(given, options);
         addTls(given.certificates, given.key, given.authorities, options);
     }

@@ -164,9 +164,9 @@ public final class Call {
         return keyspace.database((int) number);
     }
 
-    /** Fails on a node of a cluster, which has only database 0. */
-    public void refuseInCluster(String subject) {
-        if (keyspace.isClustered()) {
+    /** Fails in a cluster that has only database 0. */
+    public void requireAllDatabases(String subject) {
+        if (!keyspace.allowsAllDatabases()) {
             throw new CommandException("ERR " + subject + " is not allowed in cluster mode");
         }
     }

@@ -20,4 +20,12 @@ public interface Caller {
 
     /** Returns whether its script called the command. */
     boolean isInScript();
+
+    /** Returns whether a blocking pop must be undone if its reply is lost in a failover. */
+    default boolean wantsReceipt() {
+        return false;
+    }
+
+    /** Takes the record from which that pop can be undone. */
+    default void keepReceipt(byte[] receipt) {}
 }

@@ -31,6 +31,8 @@ public enum Flag {
 
     /** Its first argument is the database of its client's later commands. */
     SELECTS_DATABASE,
+    /** Sentinel clients find the leader by it, so for them it waits for an election. */
+    NAMES_LEADER,
     /** It reports statistics, which must include the earlier commands of its transaction. */
     REPORTS_STATISTICS,
     /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */

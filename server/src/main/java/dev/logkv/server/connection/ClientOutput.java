@@ -7,6 +7,7 @@ public final class ClientOutput {
     private final Transport transport;
     private @Nullable Outbox outbox;
     private long unreadBytes;
+    private long writtenBytes;
     private boolean isClosing;
     private boolean needsFlush;
     private boolean sendsResp3;
@@ -25,6 +26,16 @@ public final class ClientOutput {
         return unreadBytes;
     }
 
+    /** Returns the size of all output that the transport has been given. */
+    public long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /** Returns whether the transport has sent or discarded its first bytes. */
+    public boolean hasSent(long bytes) {
+        return writtenBytes - unreadBytes >= bytes;
+    }
+
     void setOutbox(@Nullable Outbox outbox) {
         this.outbox = outbox;
     }
@@ -39,12 +50,13 @@ public final class ClientOutput {
     }
 
     /** Returns whether the transport has been told to close, so that nothing more is written. */
-    boolean isClosing() {
+    public boolean isClosing() {
         return isClosing;
     }
 
     void write(byte[] bytes, int from, int count) {
         unreadBytes += count;
+        writtenBytes += count;
         transport.write(bytes, from, count);
     }
 

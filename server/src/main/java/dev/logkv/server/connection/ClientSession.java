@@ -24,6 +24,7 @@ public final class ClientSession {
     private int subscriptions;
     private long registeredBytes;
     private boolean quitting;
+    private boolean hasUsedLeader;
 
     /** The number of the current request, from 1 on. */
     private long requestNumber;
@@ -41,6 +42,10 @@ public final class ClientSession {
         if (tracker != null && transaction == null) {
             tracker.beginRequest(lastCommand);
         }
+    }
+
+    public long requestNumber() {
+        return requestNumber;
     }
 
     /** Returns the command of the latest request, or null if there is none or it was unknown. */
@@ -127,6 +132,15 @@ public final class ClientSession {
 
     public void setReadOnly(boolean readOnly) {
         this.readOnly = readOnly;
+    }
+
+    /** Returns whether a command has run on this node's data while the node led its shard. */
+    public boolean hasUsedLeader() {
+        return hasUsedLeader;
+    }
+
+    public void markUsedLeader() {
+        hasUsedLeader = true;
     }
 
     /** Sets whether the client gets replies, from the current request on. Messages always come. */

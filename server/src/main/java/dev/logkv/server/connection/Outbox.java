@@ -52,11 +52,19 @@ public final class Outbox {
     private static final byte[] PUSH = {'>'};
     private static final byte[] ARRAY = {'*'};
 
+    /** The errors that send a cluster client to the leader, and that no other client knows. */
+    private static final List<String> FAILOVER_CODES =
+            List.of("MOVED ", "TRYAGAIN ", "CLUSTERDOWN ", "UNKNOWN ");
+
+    private static final String NOT_PRIMARY =
+            "READONLY this node is not the primary; SENTINEL MASTERS names it";
+
     private final Owner lane;
     private final Clients clients;
     private final Statistics statistics;
     private final ReplyBuffer replies;
     private final boolean ordersSubscriptions;
+    private final boolean isSentinel;
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
     private long messageBytes;
@@ -70,13 +78,16 @@ public final class Outbox {
      * Creates an outbox.
      *
      * @param ordersSubscriptions whether the confirmations of subscriptions pass through it
+     * @param isSentinel whether the clients find the leader through Sentinel
      */
     public Outbox(
             Owner lane,
             Clients clients,
             Statistics statistics,
             ReplyBuffer replies,
-            boolean ordersSubscriptions) {
+            boolean ordersSubscriptions,
+            boolean isSentinel) {
+        this.isSentinel = isSentinel;
         this.lane = lane;
         this.statistics = statistics;
         this.clients = clients;
@@ -152,7 +163,27 @@ public final class Outbox {
 
     /** Queues an error that no command produced. */
     public void error(Client client, String error) {
-        reply(client, reply -> replaceWithError(reply.position(), error));
+        if (!closesInstead(client, error)) {
+            reply(client, reply -> replaceWithError(reply.position(), error));
+            return;
+        }
+        // Only a client that was never served needs an explanation. Many libraries would pass it
+        // to the application, but reconnect silently without it.
+        if (!client.session().hasUsedLeader()) {
+            error(client, NOT_PRIMARY);
+        }
+        client.end();
+        close(client);
+    }
+
+    /**
+     * Returns whether an error must close the connection. That makes every Sentinel client look for
+     * the leader, claims nothing about the outcome, and stops the rest of a pipeline.
+     */
+    private boolean closesInstead(Client client, String error) {
+        return isSentinel
+                && !client.transport().isInProcess()
+                && FAILOVER_CODES.stream().anyMatch(error::startsWith);
     }
 
     /**
@@ -274,8 +305,13 @@ public final class Outbox {
     }
 
     private void sendError(Reply replaced, String error) {
-        byte[] encoded = encodeError(error);
         statistics.addError(error);
+        if (closesInstead(replaced.client(), error)) {
+            replaced.client().end();
+            replaced.client().output().close();
+            return;
+        }
+        byte[] encoded = encodeError(error);
         write(replaced.client(), encoded, 0, encoded.length);
         replaced.client().output().setSendsResp3(replaced.resp3());
     }

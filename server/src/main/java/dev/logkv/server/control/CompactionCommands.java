@@ -62,7 +62,7 @@ public final class CompactionCommands {
         if (call.count() == 4 && call.keyword(2).equals("DB")) {
             int index = call.database(3, Numbers.NOT_AN_INTEGER).index();
             if (index != 0) {
-                call.refuseInCluster("a database other than 0");
+                call.requireAllDatabases("a database other than 0");
             }
             return new CompactionScope.OneDatabase(index);
         }

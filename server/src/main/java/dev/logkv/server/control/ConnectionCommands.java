@@ -24,10 +24,8 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.storage.Bytes;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The commands that set up, test and end a connection. */
 public final class ConnectionCommands {
@@ -39,12 +37,12 @@ public final class ConnectionCommands {
 
     private final Clients clients;
     private final Acl acl;
-    private final @Nullable Cluster cluster;
+    private final Deployment deployment;
 
-    public ConnectionCommands(Clients clients, Acl acl, @Nullable Cluster cluster) {
+    public ConnectionCommands(Clients clients, Acl acl, Deployment deployment) {
         this.clients = clients;
         this.acl = acl;
-        this.cluster = cluster;
+        this.deployment = deployment;
     }
 
     public static void declare(CommandTable table, Receiver<ConnectionCommands> self) {
@@ -120,8 +118,8 @@ public final class ConnectionCommands {
         reply.integer(version);
         reply.bulk("id");
         reply.integer(client.id());
-        String role = Replication.of(cluster).master() == null ? "master" : "replica";
-        List.of("mode", Replication.mode(cluster), "role", role, "modules").forEach(reply::bulk);
+        String role = Replication.of(deployment).master() == null ? "master" : "replica";
+        List.of("mode", Replication.mode(deployment), "role", role, "modules").forEach(reply::bulk);
         reply.array(0);
     }
 
@@ -141,8 +139,8 @@ public final class ConnectionCommands {
     }
 
     private static void select(Call call) {
-        if (call.keyspace().isClustered() && call.integer(1) != 0) {
-            call.refuseInCluster("SELECT");
+        if (!call.keyspace().allowsAllDatabases() && call.integer(1) != 0) {
+            call.requireAllDatabases("SELECT");
         }
         Client.of(call).session().select(call.database(1, Numbers.NOT_AN_INTEGER).index());
         call.reply().ok();

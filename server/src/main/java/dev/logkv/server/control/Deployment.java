@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
 import dev.logkv.Durability;
+import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import java.net.InetSocketAddress;
@@ -11,13 +12,26 @@ import org.jspecify.annotations.Nullable;
  * What the introspection commands report about how a server was set up.
  *
  * @param cluster null for a standalone server
+ * @param sentinelName null unless the node serves Sentinel clients
  * @param address returns the address on which the server listens
  * @param ioThreads the threads for sockets, including the server's loop
  */
 public record Deployment(
         Stores stores,
         @Nullable Cluster cluster,
+        @Nullable String sentinelName,
         Durability durability,
         Supplier<InetSocketAddress> address,
         int ioThreads,
-        Compactions compactions) {}
+        Compactions compactions) {
+
+    /** Returns whether clients are served as by Redis Cluster. */
+    boolean redirects() {
+        return cluster != null && sentinelName == null;
+    }
+
+    /** Returns how many databases clients may use. */
+    int databases() {
+        return cluster == null ? Keyspace.DATABASES : Keyspace.databasesOf(cluster.topology());
+    }
+}

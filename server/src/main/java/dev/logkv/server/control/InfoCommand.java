@@ -14,7 +14,6 @@ import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Database;
-import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
@@ -127,7 +126,7 @@ public final class InfoCommand {
         Duration uptime = Duration.ofNanos(System.nanoTime() - startNanos);
         report.add("redis_version", ConnectionCommands.REDIS_VERSION);
         report.add("logkv_version", version());
-        report.add("redis_mode", Replication.mode(deployment.cluster()));
+        report.add("redis_mode", Replication.mode(deployment));
         report.add(
                 "os",
                 Stream.of("os.name", "os.version", "os.arch")
@@ -195,11 +194,11 @@ public final class InfoCommand {
     }
 
     private void replication(Report report) {
-        Replication.of(deployment.cluster()).writeInfo(report);
+        Replication.of(deployment).writeInfo(report);
     }
 
     private void cluster(Report report) {
-        report.add("cluster_enabled", deployment.cluster() == null ? 0 : 1);
+        report.add("cluster_enabled", deployment.redirects() ? 1 : 0);
     }
 
     /** Java reports only the sum of the two times, so they come from Linux's {@code /proc}. */
@@ -291,16 +290,17 @@ public final class InfoCommand {
     }
 
     private void keyspace(Call call, Report report) {
-        if (deployment.cluster() != null) {
-            database(
-                    report,
-                    0,
-                    deployment.stores().replicas().stream().map(Stores::counts).toList());
-            return;
+        for (int index = 0; index < call.keyspace().databaseCount(); index++) {
+            database(report, index, counts(call, index));
         }
-        for (int index = 0; index < Keyspace.DATABASES; index++) {
-            database(report, index, List.of(call.keyspace().database(index).counts()));
-        }
+    }
+
+    private List<Database.Counts> counts(Call call, int database) {
+        return deployment.cluster() == null
+                ? List.of(call.keyspace().database(database).counts())
+                : deployment.stores().replicas().stream()
+                        .map(replica -> Stores.counts(replica, database))
+                        .toList();
     }
 
     /** The average time to live is not estimated, which Redis also reports as 0. */

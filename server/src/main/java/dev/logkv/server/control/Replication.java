@@ -22,12 +22,22 @@ record Replication(
 
     record Follower(NodeAddress address, long offset) {}
 
-    static Replication of(@Nullable Cluster cluster) {
+    static Replication of(Deployment deployment) {
+        Cluster cluster = deployment.cluster();
         if (cluster == null) {
             return STANDALONE;
         }
         var roles = new Roles(cluster.topology());
         Member self = roles.self();
+        Shard first = roles.topology().shards().getFirst();
+        if (!deployment.redirects() && !roles.topology().self().equals(first.leader())) {
+            // Sentinel clients take the role as proof, so a stand-in is no master.
+            return new Replication(
+                    roles.master(first).address(),
+                    first.leader() != null && roles.isOnline(self),
+                    roles.offset(self),
+                    List.of());
+        }
         Member master = roles.masterOf(self);
         return new Replication(
                 master == null ? null : master.address(),
@@ -50,8 +60,8 @@ record Replication(
     }
 
     /** Returns the mode that {@code HELLO} and {@code INFO} report. */
-    static String mode(@Nullable Cluster cluster) {
-        return cluster == null ? "standalone" : "cluster";
+    static String mode(Deployment deployment) {
+        return deployment.redirects() ? "cluster" : "standalone";
     }
 
     /** Writes the reply to {@code ROLE}. */

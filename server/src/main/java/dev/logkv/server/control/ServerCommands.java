@@ -2,6 +2,7 @@ package dev.logkv.server.control;
 
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
+import static dev.logkv.server.command.Flag.NAMES_LEADER;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
@@ -12,21 +13,19 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
-import dev.logkv.server.spi.Cluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The slow log, the time, the role in replication, and the answer to a flush of functions. */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
-    private final @Nullable Cluster cluster;
+    private final Deployment deployment;
     private final SlowLog slowLog;
 
-    public ServerCommands(SlowLog slowLog, @Nullable Cluster cluster) {
-        this.cluster = cluster;
+    public ServerCommands(SlowLog slowLog, Deployment deployment) {
+        this.deployment = deployment;
         this.slowLog = slowLog;
     }
 
@@ -42,7 +41,10 @@ public final class ServerCommands {
                 .admin()
                 .runs(self, ServerCommands::resetSlowLog);
         group.node("time", 1, "").noKeys().ordinary(FAST, IN_SCRIPTS).runs(ServerCommands::time);
-        group.node("role", 1, "").noKeys().admin(FAST).runs(self, ServerCommands::role);
+        group.node("role", 1, "")
+                .noKeys()
+                .admin(FAST, NAMES_LEADER)
+                .runs(self, ServerCommands::role);
         group.node("wait", 3, "numreplicas timeout")
                 .noKeys()
                 .ordinary()
@@ -94,7 +96,7 @@ public final class ServerCommands {
     }
 
     private void role(Call call) {
-        Replication.of(cluster).writeRole(call.reply());
+        Replication.of(deployment).writeRole(call.reply());
     }
 
     /** Replies with the time by which keys expire, which has a resolution of a millisecond. */
@@ -108,7 +110,7 @@ public final class ServerCommands {
     private void waitForReplicas(Call call) {
         call.integer(1);
         ClientCommands.timeoutMillis(call, 2);
-        call.reply().integer(Replication.guaranteedReplicas(cluster));
+        call.reply().integer(Replication.guaranteedReplicas(deployment.cluster()));
     }
 
     private static void flushFunctions(Call call) {

@@ -2,7 +2,6 @@ package dev.logkv.server.control;
 
 import dev.logkv.Durability;
 import dev.logkv.server.connection.Clients;
-import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.SlowLog;
@@ -120,15 +119,9 @@ public final class Settings {
     private static List<Setting> fixed(Deployment deployment) {
         return List.of(
                 Setting.fixed(
-                        "databases",
-                        () ->
-                                Integer.toString(
-                                        deployment.cluster() != null ? 1 : Keyspace.DATABASES),
-                        IMMUTABLE),
+                        "databases", () -> Integer.toString(deployment.databases()), IMMUTABLE),
                 Setting.fixed(
-                        "cluster-enabled",
-                        () -> deployment.cluster() != null ? "yes" : "no",
-                        IMMUTABLE),
+                        "cluster-enabled", () -> deployment.redirects() ? "yes" : "no", IMMUTABLE),
                 Setting.fixed(
                         "cluster-require-full-coverage", () -> "no", "shards fail independently"),
                 Setting.fixed(

@@ -2,6 +2,7 @@ package dev.logkv.server.keyspace;
 
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
@@ -45,6 +46,7 @@ public final class Keyspace {
     private byte @Nullable [] partitions;
 
     private boolean swapPending;
+    private boolean allowsAllDatabases = true;
     private boolean countsLookups;
     private boolean keepsExpired;
     private long hits;
@@ -97,11 +99,13 @@ public final class Keyspace {
         SipHash knownHash = hash;
         byte[] knownPartitions = swapPending ? null : partitions;
         long time = now;
+        boolean allowsAll = allowsAllDatabases;
         return other -> {
             var fork = new Keyspace(other, null, shards);
             fork.hash = knownHash;
             fork.partitions = knownPartitions;
             fork.now = time;
+            fork.allowsAllDatabases = allowsAll;
             return fork;
         };
     }
@@ -121,7 +125,24 @@ public final class Keyspace {
 
     /** Returns the number of databases that can have keys. */
     public int databaseCount() {
-        return isClustered() ? 1 : DATABASES;
+        return isPartial() ? 1 : DATABASES;
+    }
+
+    /** Returns whether commands may name a database other than 0. */
+    public boolean allowsAllDatabases() {
+        return allowsAllDatabases;
+    }
+
+    public void setAllowsAllDatabases(boolean allows) {
+        allowsAllDatabases = allows;
+    }
+
+    /**
+     * Returns how many databases the clients of a cluster may use. A node that supports only format
+     * 1 would neither expire nor flush any but the first.
+     */
+    public static int databasesOf(Topology topology) {
+        return topology.shards().size() == 1 && topology.format() >= 2 ? DATABASES : 1;
     }
 
     /** Returns whether a bucket is reserved for the server or the cluster. */

@@ -19,7 +19,7 @@ public final class Layout {
     static final String ELEMENTS = "redis.elements";
     static final String SCORES = "redis.scores";
     static final String EXPIRY = "redis.expiry";
-    static final String STATE = "redis.state";
+    public static final String STATE = "redis.state";
 
     private static final List<String> RESERVED = List.of(KEYS, ELEMENTS, SCORES, EXPIRY, STATE);
     private static final byte[] MARKER_KEY = Text.bytes("layout");

@@ -170,6 +170,9 @@ final class Dispatcher {
         statistics.add(Counter.KEYSPACE_HITS, keyspace.hits() - hits);
         statistics.add(Counter.KEYSPACE_MISSES, keyspace.misses() - misses);
         Dependence onLeader = dependenceOnLeader(request, wrote);
+        if (onLeader != null) {
+            client.session().markUsedLeader();
+        }
         Dependence dependence =
                 onLeader == null && keyspace.overlay().accesses() != accesses
                         ? Dependence.PENDING_WRITES
@@ -189,6 +192,9 @@ final class Dispatcher {
             client.input().hold(new Pending(request.withoutRetry(), null));
         } else {
             outbox.end(client, request.command(), from);
+            if (wrote) {
+                execution.trackReceipt();
+            }
         }
         outbox.setDependence(dependence);
         events.handle(client);

@@ -13,6 +13,7 @@ import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,7 @@ public final class Execution implements ClientCaller {
     private @Nullable List<Runnable> undoLog;
 
     private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
+    private @Nullable Bytes receiptKey;
     private boolean hasWritten;
     private boolean mayPark;
     private int commandCount;
@@ -81,6 +83,24 @@ public final class Execution implements ClientCaller {
     @Override
     public boolean isInScript() {
         return origin == Acl.Origin.SCRIPT;
+    }
+
+    /** A pop inside a transaction cannot be undone alone. */
+    @Override
+    public boolean wantsReceipt() {
+        return lane.deliveries() != null && !isNested();
+    }
+
+    @Override
+    public void keepReceipt(byte[] receipt) {
+        receiptKey = Objects.requireNonNull(lane.deliveries()).store(receipt);
+    }
+
+    /** Passes the receipt on, if there is one. The command's reply must have been queued. */
+    void trackReceipt() {
+        if (receiptKey != null) {
+            Objects.requireNonNull(lane.deliveries()).track(receiptKey, client);
+        }
     }
 
     /** Returns the slot by which the request was routed, or {@link Slots#NONE}. */

@@ -52,6 +52,7 @@ public final class Lane implements Owner {
     private final Pause pause;
     private final CommitMemory memory;
     private final Loaders loaders;
+    private final @Nullable Cluster cluster;
     private final Backend backend;
     private final Lane home;
     private final Consumer<Lane> onIdle;
@@ -67,6 +68,9 @@ public final class Lane implements Owner {
     private final Dispatcher dispatcher;
     private final Turns turns;
     private final ExpirySweep sweep;
+
+    /** Null unless this is the lane of a replica that serves Sentinel clients. */
+    private final @Nullable Deliveries deliveries;
 
     /** Whether a round is scheduled, running or being committed. */
     private boolean busy;
@@ -110,14 +114,15 @@ public final class Lane implements Owner {
         long commitBytesMax = backend.committer().bytesMax();
         long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
         long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
-        Cluster cluster = node.cluster();
+        cluster = node.cluster();
+        boolean isSentinel = node.sentinelName() != null;
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
         rehearsals = parking.rehearsalsOf(keyspace, backend);
         int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
         var replies = new ReplyBuffer(commandBytesMax, bufferBytes);
-        outbox = new Outbox(this, clients, statistics, replies, home == null);
+        outbox = new Outbox(this, clients, statistics, replies, home == null, isSentinel);
 
         blocked = new BlockedClients(this, keyspace, pause, parking, loop);
         publisher = new Publisher(node.pubSub(), cluster, outbox, home);
@@ -160,6 +165,8 @@ public final class Lane implements Owner {
                         node.limits().roundNanosMax(),
                         roundBytesMax);
         sweep = new ExpirySweep(this, dispatcher, parking, failures, roundBytesMax);
+        deliveries =
+                isSentinel && home != null ? new Deliveries(this, parking, roundBytesMax) : null;
     }
 
     /**
@@ -277,6 +284,10 @@ public final class Lane implements Owner {
         return publisher;
     }
 
+    @Nullable Deliveries deliveries() {
+        return deliveries;
+    }
+
     Executor loop() {
         return loop;
     }
@@ -310,6 +321,9 @@ public final class Lane implements Owner {
 
     private void runCommands(long startNanos) {
         try {
+            if (deliveries != null && !isFollower() && !pause.isActive()) {
+                deliveries.settle(dispatcher);
+            }
             if (lastRoundSwept) {
                 sweepDue = !pause.isActive() && !isFollower() && sweep.run();
             } else if (turns.run(startNanos)) {
@@ -323,6 +337,8 @@ public final class Lane implements Owner {
     private void beginRound(long clockMillis) {
         dispatcher.beginRound();
         keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
+        keyspace.setAllowsAllDatabases(
+                cluster == null || Keyspace.databasesOf(cluster.topology()) > 1);
         dispatcher.updateExpiry();
         if (isFollower()) {
             keyspace.overlay().isolateRound(); // replication changes the store meanwhile
@@ -332,6 +348,9 @@ public final class Lane implements Owner {
 
     /** Discards what clients rely on, because the shard may have changed without any events. */
     private void distrustData() {
+        if (deliveries != null) {
+            deliveries.distrust();
+        }
         watches.invalidateAll();
         blocked.recheckAll();
         if (tracking.clientCount() > 0) {

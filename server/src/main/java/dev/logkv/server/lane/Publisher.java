@@ -31,6 +31,7 @@ final class Publisher {
 
     /** Implements {@link Execution#publish}. */
     long publish(Call call, Publication publication) {
+        pubSub.checkChannel(publication.channel());
         if (cluster != null
                 && (long) publication.channel().length + publication.payload().length
                         > Publication.BYTES_MAX) {

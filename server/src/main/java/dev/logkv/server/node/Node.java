@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param loop the event loop, to which all of this is confined unless a method says otherwise
  * @param cluster null for a standalone server
+ * @param sentinelName null unless the node serves Sentinel clients
  */
 public record Node(
         ScheduledExecutorService loop,
         @Nullable Cluster cluster,
+        @Nullable String sentinelName,
         Limits limits,
         WallClock clock,
         Statistics statistics,
@@ -34,19 +36,21 @@ public record Node(
     public static Node create(
             ScheduledExecutorService loop,
             @Nullable Cluster cluster,
+            @Nullable String sentinelName,
             Limits limits,
             InstantSource time,
             UserSource users) {
         var clock = new WallClock(time);
         var statistics = new Statistics();
         var clients = new Clients(limits, statistics, clock);
-        var pubSub = new PubSub(cluster);
+        var pubSub = new PubSub(cluster, sentinelName != null);
         var tracking = new Tracking(clients, limits.commandBytesMax());
         clients.onReset(pubSub::unsubscribeAll);
         clients.onReset(client -> tracking.set(client, null));
         return new Node(
                 loop,
                 cluster,
+                sentinelName,
                 limits,
                 clock,
                 statistics,

@@ -3,6 +3,7 @@ package dev.logkv.server.node;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
@@ -10,6 +11,7 @@ import dev.logkv.server.spi.Cluster.Publication;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +23,13 @@ public final class PubSub {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Audience(String kind, byte @Nullable [] pattern, List<Client> clients) {}
 
+    /** The channel on which Sentinel clients learn of a new primary. */
+    public static final String SWITCH_CHANNEL = "+switch-master";
+
     private static final byte[] LINE_END = Text.bytes("\r\n");
 
     private final @Nullable Cluster cluster;
+    private final boolean isSentinel;
     private final Subscriptions channels = new Subscriptions(true);
     private final Subscriptions patterns = new Subscriptions(true);
     private final Subscriptions shardChannels = new Subscriptions(true);
@@ -32,8 +38,16 @@ public final class PubSub {
     /** The topology from whose settings the classes were taken. */
     private @Nullable Topology topology;
 
-    PubSub(@Nullable Cluster cluster) {
+    PubSub(@Nullable Cluster cluster, boolean isSentinel) {
         this.cluster = cluster;
+        this.isSentinel = isSentinel;
+    }
+
+    /** Fails if a client could redirect other clients, and their passwords, with a message. */
+    public void checkChannel(byte[] channel) {
+        if (isSentinel && Arrays.equals(channel, Text.bytes(SWITCH_CHANNEL))) {
+            throw new CommandException("ERR only the server may publish to " + SWITCH_CHANNEL);
+        }
     }
 
     public Subscriptions channels() {

@@ -50,10 +50,10 @@ public final class Stores {
         replicas.remove(replica);
     }
 
-    /** Returns the number of keys that a replica has applied. */
-    public static Database.Counts counts(Replica replica) {
+    /** Returns the number of keys that a replica has applied to a database. */
+    public static Database.Counts counts(Replica replica, int database) {
         return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
-                .database(0)
+                .database(database)
                 .counts();
     }
 

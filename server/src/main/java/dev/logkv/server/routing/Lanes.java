@@ -37,6 +37,7 @@ public final class Lanes {
     private final Parking parking;
     private final Lane home;
     private final @Nullable Leaders leaders;
+    private final @Nullable Switchover switchover;
     private final Map<Integer, Shard> shards = new HashMap<>();
 
     /** Includes the lanes of detached replicas, until they are idle. */
@@ -68,6 +69,17 @@ public final class Lanes {
         home = new Lane(node, homeBackend, memory, parking, null, this::becameIdle);
         home.checkLayout();
         all.add(home);
+        String sentinelName = node.sentinelName();
+        switchover =
+                sentinelName == null || cluster == null || leaders == null
+                        ? null
+                        : new Switchover(
+                                sentinelName,
+                                cluster,
+                                leaders,
+                                home,
+                                node.clients(),
+                                node.pubSub());
         // Blocked clients whose keys became ready during the pause are served then. The sweep
         // comes first, or frequent write stalls would starve it.
         node.pause().onEnd(() -> all.forEach(Lane::scheduleSweep));
@@ -114,7 +126,12 @@ public final class Lanes {
         Cluster cluster = node.cluster();
         return cluster == null || leaders == null
                 ? null
-                : new Router(cluster, this, leaders, node.limits().commandBytesMax());
+                : new Router(
+                        cluster,
+                        this,
+                        leaders,
+                        node.limits().commandBytesMax(),
+                        switchover != null);
     }
 
     /** Returns the lane of a shard, or null if this node has no replica of it. */
@@ -149,6 +166,9 @@ public final class Lanes {
     void topologyChanged() {
         all.forEach(Lane::scheduleRound);
         Objects.requireNonNull(leaders).retry();
+        if (switchover != null) {
+            switchover.topologyChanged();
+        }
     }
 
     private @Nullable Lane ofKey(byte[] name) {

@@ -67,6 +67,11 @@ final class Leaders {
         if (!mayWaitFor(shard)) {
             throw new CommandException("CLUSTERDOWN The cluster is down");
         }
+        hold(client, request);
+    }
+
+    /** Makes a request wait until the next {@link #retry}, in any case. */
+    void hold(Client client, Run request) {
         waiting.add(client);
         client.input().hold(new Pending(request, null));
         client.beginWait(new Waiting(Reason.LEADER, 0, () -> waiting.remove(client)));
@@ -74,13 +79,18 @@ final class Leaders {
 
     /** Runs an action once a shard has a leader, or is no longer expected to get one soon. */
     void afterElection(int shard, Runnable action) {
-        if (cluster.topology().shards().get(shard).leader() == null
-                && !isStopped
-                && mayWaitFor(shard)) {
+        if (expectsElection(shard)) {
             elections.add(new Election(shard, action));
         } else {
             action.run();
         }
+    }
+
+    /** Returns whether a shard has no leader, but is expected to get one soon. */
+    boolean expectsElection(int shard) {
+        return cluster.topology().shards().get(shard).leader() == null
+                && !isStopped
+                && mayWaitFor(shard);
     }
 
     boolean hasWaiters() {

@@ -55,7 +55,9 @@ public final class RequestSlots {
             return; // The handler rejects the number of keys, with a more specific error.
         }
         names.forEach(this::add);
-        if (command.has(Flag.RUNS_SCRIPT) && shards == 1 && slot == Slots.NONE) {
+        if ((command.has(Flag.RUNS_SCRIPT) || command.has(Flag.WRITE))
+                && shards == 1
+                && slot == Slots.NONE) {
             slot = 0; // it may use keys that it has not declared
         }
     }

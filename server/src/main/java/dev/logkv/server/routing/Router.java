@@ -34,9 +34,11 @@ final class Router {
     private final Leaders leaders;
     private final long gatherBytesMax;
     private final int shards;
+    private final boolean isSentinel;
     private final RandomGenerator random = new SplittableRandom();
 
-    Router(Cluster cluster, Lanes lanes, Leaders leaders, long gatherBytesMax) {
+    Router(Cluster cluster, Lanes lanes, Leaders leaders, long gatherBytesMax, boolean isSentinel) {
+        this.isSentinel = isSentinel;
         this.cluster = cluster;
         this.lanes = lanes;
         this.leaders = leaders;
@@ -51,6 +53,10 @@ final class Router {
      * @throws CommandException if this node does not serve the request
      */
     @Nullable Pending route(Client client, Run request, @Nullable Owner current) {
+        if (isSentinel && request.command().has(Flag.NAMES_LEADER) && leaders.expectsElection(0)) {
+            leaders.hold(client, request);
+            return null;
+        }
         if (request.command().route().spansShards() && shards > 1) {
             return routeToAllKeys(client, request, current);
         }
@@ -207,7 +213,10 @@ final class Router {
         Transaction transaction = session.transaction();
         if (!session.isReadOnly()) {
             // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
-            return command.route() == Route.BY_CURSOR && transaction == null && onlyFollows();
+            return !isSentinel
+                    && command.route() == Route.BY_CURSOR
+                    && transaction == null
+                    && onlyFollows();
         }
         return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
                 ? session.watched().keys().isEmpty()

@@ -21,6 +21,9 @@
  * that is certainly not applied gives {@code MOVED} or {@code TRYAGAIN}, which invite a retry. A
  * write in an undecided round gives {@code UNKNOWN}, because a retry could apply it twice.
  *
+ * <p><b>Sentinel clients</b> are routed in the same way. The outbox closes their connection in
+ * place of any of these errors, and {@code Switchover} closes the idle ones of a former leader.
+ *
  * <p><b>A command on all keys</b> runs on the node's shards one after the other, as a pending
  * request that is routed again after each commit. It is not atomic across shards, so a write that
  * fails halfway also gives {@code UNKNOWN}.

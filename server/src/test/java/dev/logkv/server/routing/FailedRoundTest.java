@@ -183,7 +183,7 @@ class FailedRoundTest {
 
         node.replica(0).awaitCommit().succeed();
 
-        assertThat(Stores.counts(node.replica(0)).keys()).isZero();
+        assertThat(Stores.counts(node.replica(0), 0).keys()).isZero();
         assertThat(node.replica(0).commits()).isEqualTo(2);
         assertThat(node.replica(1).commits()).isZero();
     }
@@ -204,7 +204,7 @@ class FailedRoundTest {
         node.expect("WATCH b", MOVED_B);
 
         assertThat(node.replica(0).commits()).isEqualTo(commits);
-        assertThat(Stores.counts(node.replica(0)).keys()).isEqualTo(2);
+        assertThat(Stores.counts(node.replica(0), 0).keys()).isEqualTo(2);
         assertThat(node.replica(0).store().stats().snapshots()).isZero();
         assertThat(node.run("READWRITE", "GET b")).isEqualTo(MOVED_B);
     }

@@ -35,7 +35,7 @@ class RoutingTest {
         node.run("SET b 1", "SET a 2", "SET {a}x 3", "KV.PUT c k v");
 
         assertThat(node.cluster().topology().shards())
-                .extracting(shard -> Stores.counts(node.replica(shard.index())).keys())
+                .extracting(shard -> Stores.counts(node.replica(shard.index()), 0).keys())
                 .containsExactly(1L, 0L, 2L);
         assertThat(node.replica(1).store().bucketNames()).contains("c");
         node.expect("MGET a {a}x", "[2, 3]");

@@ -103,7 +103,7 @@ final class DatabaseCommands {
     }
 
     private static void swap(Call call) {
-        call.refuseInCluster("SWAPDB");
+        call.requireAllDatabases("SWAPDB");
         String firstInvalid = "ERR invalid first DB index";
         String secondInvalid = "ERR invalid second DB index";
         call.integer(1, Integer.MIN_VALUE, Integer.MAX_VALUE, firstInvalid);

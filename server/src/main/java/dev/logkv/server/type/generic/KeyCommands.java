@@ -123,7 +123,7 @@ public final class KeyCommands {
             }
         }
         if (database.index() != 0) {
-            call.refuseInCluster("Copying to another database");
+            call.requireAllDatabases("Copying to another database");
         }
         Item source = call.item(1);
         Item target = other(source, database, call.argument(2));
@@ -136,7 +136,7 @@ public final class KeyCommands {
     }
 
     private static void move(Call call) {
-        call.refuseInCluster("MOVE");
+        call.requireAllDatabases("MOVE");
         Database database = call.database(2, Numbers.NOT_AN_INTEGER);
         Item source = call.item(1);
         Item target = other(source, database, source.name());

@@ -123,9 +123,22 @@ final class QueueCommands {
         int last = call.count() - 1;
         Item item = call.awaitFirst(call.arguments(1, last), Type.LIST, call.timeoutMillis(last));
         replyWithKey(call, item);
-        if (item != null) {
-            popBulks(call, item, end, 1);
+        if (item == null) {
+            return;
         }
+        new ListValue(item)
+                .pop(
+                        end,
+                        1,
+                        (array, start, length) -> {
+                            call.reply().bulk(array, start, length);
+                            if (call.caller().wantsReceipt()
+                                    && (long) length + item.name().length <= Receipt.BYTES_MAX) {
+                                call.caller()
+                                        .keepReceipt(Receipt.of(item, end, array, start, length));
+                            }
+                        });
+        item.save(popEvent(end));
     }
 
     private static void multiPop(Call call) {
@@ -195,7 +208,7 @@ final class QueueCommands {
         };
     }
 
-    private static String pushEvent(ListEnd end) {
+    static String pushEvent(ListEnd end) {
         return end == LEFT ? "lpush" : "rpush";
     }
 

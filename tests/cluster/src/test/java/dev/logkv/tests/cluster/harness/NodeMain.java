@@ -92,6 +92,7 @@ public final class NodeMain {
             case "recover" -> options.clusterRecover(value);
             case "password" -> options.password(value);
             case "scripts" -> options.scripts(Boolean.parseBoolean(value));
+            case "sentinelName" -> options.sentinelName(value);
             case "notify" -> options.notifyKeyspaceEvents(value);
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
             case "clusterTls" ->

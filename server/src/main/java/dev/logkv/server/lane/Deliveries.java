@@ -1,0 +1,175 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheMiss;
+import dev.logkv.Range;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Scan;
+import dev.logkv.server.type.list.Receipt;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/**
+ * Delivers the elements of blocking pops at least once. A leader replies only after the commit, so
+ * its death in between would lose an element, which job queues treat as a lost job.
+ *
+ * <p>The pop therefore commits with a {@link Receipt}. The client <i>confirms</i> the reply with
+ * its next request, or by letting {@link #CONFIRM_MILLIS} pass, and a later round then deletes the
+ * receipt. After a failover, the leader undoes the pop of every receipt that is left. If the client
+ * did get the reply, the element is delivered twice.
+ */
+final class Deliveries {
+    /** On disk: never change. */
+    private static final byte[] PREFIX = Text.bytes("receipt");
+
+    /**
+     * The time for a client to store the element elsewhere, as Celery does on another connection. A
+     * longer one would repeat more of the jobs that are still running.
+     */
+    private static final long CONFIRM_MILLIS = 500;
+
+    /**
+     * A reply that a transport has.
+     *
+     * @param end its end in the client's output
+     * @param request the number of the client's last request at that time
+     */
+    private record Sent(Client client, long end, long request, long millis) {
+        boolean isConfirmed(long now) {
+            return client.output().hasSent(end)
+                    && (client.session().requestNumber() > request
+                            || Math.abs(now - millis) >= CONFIRM_MILLIS);
+        }
+    }
+
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final Parking parking;
+    private final long roundBytesMax;
+
+    // Both have the keys of receipts.
+    private final Map<Bytes, Sent> sent = new HashMap<>();
+    private final TreeSet<Bytes> undelivered = new TreeSet<>();
+
+    /** It starts at random, so that different leaders use different keys. */
+    private long serial = new SplittableRandom().nextLong(Long.MAX_VALUE / 2);
+
+    private boolean needsScan = true;
+
+    Deliveries(Lane lane, Parking parking, long roundBytesMax) {
+        this.lane = lane;
+        this.parking = parking;
+        this.roundBytesMax = roundBytesMax;
+        keyspace = lane.keyspace();
+    }
+
+    /** Stores a receipt as part of the running command, and returns its key. */
+    Bytes store(byte[] receipt) {
+        byte[] id = Bytes.concat(Bytes.ofLong(keyspace.now()), Bytes.ofLong(serial++));
+        byte[] key = Bytes.concat(PREFIX, id);
+        state().put(key, receipt);
+        return new Bytes(key);
+    }
+
+    /** Follows the reply that was just queued. A failed commit leads to a scan instead. */
+    void track(Bytes key, Client client) {
+        lane.outbox()
+                .afterCommit(
+                        error -> {
+                            if (error == null) {
+                                committed(key, client);
+                            }
+                        });
+    }
+
+    private void committed(Bytes key, Client client) {
+        if (client.output().isClosing()) {
+            undelivered.add(key);
+        } else {
+            long end = client.output().writtenBytes();
+            sent.put(key, new Sent(client, end, client.session().requestNumber(), keyspace.now()));
+        }
+    }
+
+    /** Learns that the store may have other receipts than this lane knows. */
+    void distrust() {
+        sent.values().removeIf(reply -> !reply.isConfirmed(keyspace.now()));
+        needsScan = true;
+    }
+
+    /** Deletes or undoes the receipts that are due, at the start of a leader's round. */
+    void settle(Dispatcher dispatcher) {
+        if (needsScan) {
+            needsScan = !run(dispatcher, this::scan);
+        }
+        if (!sent.isEmpty()) {
+            deleteDelivered(dispatcher);
+        }
+        // The last pop is undone first, which restores the order of a list.
+        while (!undelivered.isEmpty() && keyspace.overlay().bytes() < roundBytesMax) {
+            byte[] key = undelivered.removeLast().array();
+            run(dispatcher, () -> undo(key));
+        }
+    }
+
+    private void scan() {
+        try (Scan scan = state().scan(Range.prefix(PREFIX))) {
+            while (scan.next()) {
+                var key = new Bytes(scan.key());
+                if (!sent.containsKey(key)) {
+                    undelivered.add(key);
+                }
+            }
+        }
+    }
+
+    private void deleteDelivered(Dispatcher dispatcher) {
+        List<Bytes> delivered = new ArrayList<>();
+        sent.forEach(
+                (key, reply) -> {
+                    if (reply.isConfirmed(keyspace.now())) {
+                        delivered.add(key);
+                    }
+                });
+        if (run(dispatcher, () -> delivered.forEach(key -> state().delete(key.array())))) {
+            lane.outbox()
+                    .afterCommit(
+                            error -> {
+                                if (error == null) {
+                                    delivered.forEach(sent::remove);
+                                }
+                            });
+        }
+    }
+
+    private void undo(byte[] key) {
+        byte[] receipt = state().get(key);
+        if (receipt != null) {
+            state().delete(key);
+            Receipt.undo(keyspace, receipt);
+        }
+    }
+
+    /** Only the work after a change of leader reads, so it may wait for the disk. */
+    private boolean run(Dispatcher dispatcher, Runnable work) {
+        try {
+            return dispatcher.runInternal(work);
+        } catch (CacheMiss _) {
+            boolean[] succeeded = {false};
+            parking.readInline(() -> succeeded[0] = dispatcher.runInternal(work));
+            return succeeded[0];
+        }
+    }
+
+    private BucketView state() {
+        return keyspace.overlay().bucket(Layout.STATE);
+    }
+}
