@@ -40,6 +40,11 @@ public final class Decoder {
         this(ByteBuffer.wrap(bytes), subject);
     }
 
+    /** Returns whether there is another field, which an earlier release did not write. */
+    public boolean hasMore() {
+        return buffer.hasRemaining();
+    }
+
     public int getByte() {
         return Byte.toUnsignedInt(buffer.get());
     }

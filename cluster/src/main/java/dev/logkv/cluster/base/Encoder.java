@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of an entry, a record or a message, big-endian. Not thread-safe. */
 public final class Encoder {
-    /** The newest format version, which is the first byte of everything that is encoded. */
+    /** The version of the encoding, which is the first byte of everything that is encoded. */
     public static final int VERSION = 1;
+
+    /** The newest format of a cluster that this release supports. */
+    public static final int FORMAT = 2;
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 

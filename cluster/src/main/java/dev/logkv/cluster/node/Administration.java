@@ -2,11 +2,14 @@ package dev.logkv.cluster.node;
 
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Planner;
+import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
@@ -14,9 +17,11 @@ import dev.logkv.cluster.replica.Entry;
 import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.Topology;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -65,6 +70,13 @@ final class Administration {
                 PeerNetwork.Method.REMOVE,
                 (request, planner, _) -> planner.remove(request.getString()));
         serve(
+                PeerNetwork.Method.CANCEL_REMOVAL,
+                (request, planner, _) -> planner.cancelRemoval(request.getString()));
+        serve(
+                PeerNetwork.Method.MOVE_LEADER,
+                (request, planner, _) ->
+                        planner.preferLeader(request.getInt(), request.getString()));
+        serve(
                 PeerNetwork.Method.CONFIGURE,
                 (request, planner, _) ->
                         planner.configure(request.getString(), request.getString()));
@@ -76,17 +88,25 @@ final class Administration {
 
     /** Asks a member to admit a node. Returns the placement that has it. */
     static Placement requestJoin(
-            PeerNetwork network, String member, String id, NodeAddress address) {
+            PeerNetwork network, String member, String id, NodeAddress address, String zone) {
         return Placement.decode(
                 network.call(
                                 member,
                                 PeerNetwork.Method.JOIN,
-                                joinRequest(id, address, Encoder.VERSION, false))
+                                joinRequest(id, address, Encoder.FORMAT, false, zone))
                         .getArray());
     }
 
     void remove(String id) {
         ask(PeerNetwork.Method.REMOVE, peers.request().putString(id));
+    }
+
+    void cancelRemoval(String id) {
+        ask(PeerNetwork.Method.CANCEL_REMOVAL, peers.request().putString(id));
+    }
+
+    void moveLeader(int shard, String id) {
+        ask(PeerNetwork.Method.MOVE_LEADER, peers.request().putInt(shard).putString(id));
     }
 
     void configure(String name, String value) {
@@ -98,23 +118,55 @@ final class Administration {
                 .filter(move -> !move.isEmpty());
     }
 
-    /** Spreads a placement that was committed after its proposer had given up or crashed. */
-    void adoptCommitted() {
+    /**
+     * Makes the changes that need no operator, if this node leads shard 0.
+     *
+     * @param repairAfter how long a member may be silent before it loses its replicas
+     */
+    void maintain(Duration repairAfter) {
         ShardReplica replica = leaderOfShard0();
-        if (replica != null) {
-            adopter.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
+        if (replica == null) {
+            return;
+        }
+        // Its proposer may have given up or crashed before it was committed.
+        adopter.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
+        changeIfNeeded(this::tidy);
+        var repair = new AtomicReference<@Nullable String>();
+        changeIfNeeded(
+                planner ->
+                        repair.set(
+                                planner.repair(
+                                        id ->
+                                                view.progress().silentMillis(id)
+                                                        >= repairAfter.toMillis())));
+        if (repair.get() != null) {
+            Problems.LOG.log(System.Logger.Level.WARNING, repair.get());
         }
     }
 
-    /** Drops the leaving members that no shard counts on, if this node leads shard 0. */
-    void forgetLeavers() {
+    /** Records the members' zones and format, and drops those that have left. */
+    private void tidy(Planner planner) {
         Placement placement = view.placement();
+        int format = Encoder.FORMAT;
         for (Placement.Member member : placement.members()) {
-            if (member.isLeaving()
-                    && leaderOfShard0() != null
-                    && hasNoVote(member.id(), placement)) {
-                change(planner -> planner.forget(member.id()));
+            Report report = view.reports().last(member.id());
+            format = Math.min(format, report == null ? 1 : report.formatMax());
+            if (report != null) {
+                planner.setZone(member.id(), report.details().zone());
             }
+            if (member.isLeaving() && hasNoVote(member.id(), placement)) {
+                planner.forget(member.id());
+            }
+        }
+        if (format > placement.format()) {
+            planner.configure(Topology.FORMAT, Integer.toString(format));
+        }
+    }
+
+    private void changeIfNeeded(Consumer<Planner> change) {
+        Placement current = view.placement();
+        if (view.reports().isComplete(current) && !plan(current, change).equals(current)) {
+            change(change);
         }
     }
 
@@ -128,24 +180,63 @@ final class Administration {
     }
 
     private static Encoder joinRequest(
-            String id, NodeAddress address, int formatMax, boolean isForwarded) {
+            String id, NodeAddress address, int formatMax, boolean isForwarded, String zone) {
         return new Encoder()
                 .putString(id)
                 .putAddress(address)
                 .putByte(formatMax)
-                .putBoolean(isForwarded);
+                .putBoolean(isForwarded)
+                .putString(zone);
     }
 
     private void join(Decoder request, Encoder reply) {
         String id = request.getString();
         NodeAddress address = request.getAddress();
         int formatMax = request.getByte();
-        if (request.getBoolean()) {
-            change(planner -> planner.join(id, address));
+        boolean isForwarded = request.getBoolean();
+        String zone = request.hasMore() ? request.getString() : "";
+        if (!id.matches("\\p{XDigit}{40}")
+                || address.port() < 1
+                || address.port() > 0xffff
+                || !zone.matches("[\\w.-]{0,64}")) {
+            throw new IllegalStateException("the request to join is malformed");
+        }
+        if (formatMax < view.placement().format()) {
+            throw new IllegalStateException(
+                    "the cluster has been upgraded, and admits no node of an earlier release");
+        }
+        if (isForwarded) {
+            admit(id, address, zone);
         } else {
-            ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true));
+            ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true, zone));
         }
         reply.putArray(view.placement().encode());
+    }
+
+    /** A member that no other can reach would only weaken its shards. */
+    private void admit(String id, NodeAddress address, String zone) {
+        String answering;
+        try {
+            answering = Hello.of(peers.network(), address.forNodes()).id();
+        } catch (RetryException e) {
+            throw new RetryException(
+                    "the cluster does not reach the node where it is advertised: "
+                            + e.getMessage());
+        }
+        if (!answering.equals(id) && !answering.isEmpty()) {
+            peers.network().disconnect(address.forNodes());
+            throw new RetryException(
+                    "another node, "
+                            + Identity.shorten(answering)
+                            + ", has the address "
+                            + address.forNodes()
+                            + " and is running");
+        }
+        try {
+            change(planner -> planner.join(id, address, zone));
+        } catch (IllegalStateException e) {
+            throw new RetryException(String.valueOf(e.getMessage())); // the other nodes may return
+        }
     }
 
     private interface Change {
@@ -190,11 +281,15 @@ final class Administration {
             throw noLeader();
         }
         Placement current = Objects.requireNonNull(ReplicaStore.placement(replica.store()));
-        var planner = new Planner(current, view.reports()::isReachable);
-        change.accept(planner);
-        Placement next = planner.result();
+        Placement next = plan(current, change);
         replica.commitAndWait(next.equals(current) ? new Entry.Barrier() : new Entry.Place(next));
         adopter.accept(next);
+    }
+
+    private Placement plan(Placement current, Consumer<Planner> change) {
+        var planner = new Planner(current, view.reports()::works, view.reports()::voters);
+        change.accept(planner);
+        return planner.result();
     }
 
     private @Nullable ShardReplica leaderOfShard0() {

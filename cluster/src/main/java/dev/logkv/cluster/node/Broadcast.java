@@ -59,7 +59,10 @@ final class Broadcast {
             links.keySet().retainAll(members);
         }
         for (Placement.Member member : members) {
-            if (!member.id().equals(view.id())) {
+            // A leaving member's address may be its successor's, which would get each message
+            // twice.
+            if (!member.id().equals(view.id())
+                    && (!member.isLeaving() || view.reports().isReachable(member.id()))) {
                 links.computeIfAbsent(member, Link::new).add(publication);
             }
         }

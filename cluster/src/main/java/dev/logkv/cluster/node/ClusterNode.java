@@ -65,6 +65,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private final Broadcast broadcast;
     private final Administration administration;
     private final SnapshotSource snapshots;
+    private final DiskProbe disk;
+    private final NodeSettings.Policy policy;
     private final Problems problems;
     private final Map<Integer, LocalShard> shards = new ConcurrentHashMap<>();
     private final ScheduledExecutorService ticks =
@@ -106,9 +108,12 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         peers,
                         store -> settings.storeOptions().apply(store).resources(stores),
                         settings.memoryBytes(),
-                        new Semaphore(1));
+                        new Semaphore(1),
+                        settings.policy().electionTimeout());
+        policy = settings.policy();
         view = new ClusterView(identity.id(), directory.placement(), clock);
         problems = new Problems(clock);
+        disk = new DiskProbe(directory, view, clock);
         gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt);
         broadcast = new Broadcast(view, peers, clock);
         administration = new Administration(view, peers, clock, this::replica, this::adopt);
@@ -118,6 +123,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         snapshots.start();
         view.reports().retain(view.placement());
         view.reports().add(report());
+        view.reports().setAnswers(view.id(), true);
         topology = TopologyView.of(view, this::replica);
     }
 
@@ -129,11 +135,13 @@ final class ClusterNode implements Cluster, ReplicaListener {
         administration.start();
         Placement placement = view.placement();
         for (int index = 0; index < placement.replicas().size(); index++) {
-            if (Files.exists(directory.shard(placement.shard(index)).root())) {
+            if (placement.member(view.id()) != null
+                    && Files.exists(directory.shard(placement.shard(index)).root())) {
                 startShard(index);
             }
         }
         changed();
+        disk.start();
         var _ = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
                 chores.scheduleWithFixedDelay(
@@ -158,6 +166,16 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public CompletableFuture<@Nullable Void> remove(String memberId) {
         return administer(() -> administration.remove(memberId));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> cancelRemoval(String memberId) {
+        return administer(() -> administration.cancelRemoval(memberId));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> moveLeader(int shard, String memberId) {
+        return administer(() -> administration.moveLeader(shard, memberId));
     }
 
     @Override
@@ -197,6 +215,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         shards.values().forEach(LocalShard::beginClose);
         network.close();
         try (directory;
+                disk;
                 RaftHost _ = resources.raft()) {
             for (LocalShard shard : shards.values()) {
                 if (!shard.awaitClose(CLOSE_TIMEOUT)) {
@@ -254,6 +273,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
         if (next.version() <= view.placement().version() || hasEnded.get()) {
             return;
         }
+        if (!view.placement().fits(next)) {
+            problems.warn(
+                    "ignoring version " + next.version() + " of the placement, which is invalid");
+            return;
+        }
         try {
             directory.save(next);
         } catch (IOException e) {
@@ -295,12 +319,13 @@ final class ClusterNode implements Cluster, ReplicaListener {
                     startShard(index);
                 }
             }
-            replicas().forEach(ShardReplica::checkTimeout);
+            shards.values().forEach(LocalShard::watch);
             Report report = report();
             Reports reports = view.reports();
             reports.retain(current);
             reports.add(report);
-            view.clocks().retain(reports::isReachable);
+            view.clocks().retain(reports::isHeard);
+            view.progress().update(current);
             if (hasChanged
                     || clock.nanos() - exchangedNanos
                             >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
@@ -338,13 +363,16 @@ final class ClusterNode implements Cluster, ReplicaListener {
                     view.placement().members().stream()
                             .map(member -> member.address().forNodes())
                             .collect(Collectors.toSet()));
-            if (!view.clocks().agrees(clock.millis(), true)) {
+            if (!view.trustsClock()) {
                 problems.warn(
-                        "this node's clock differs from most others' by more than 2 seconds, so it leads no shard");
+                        "this node's clock differs from others' by more than 2 seconds, so it leads only if no other node can");
             }
+            if (view.fsyncs().millis() >= Topology.Member.SLOW_FSYNC_MILLIS) {
+                problems.warn("this node's disk is slow, so it leads only if no other node can");
+            }
+            replicas().forEach(gossip::reconnectSilent);
             snapshots.closeIdle();
-            administration.adoptCommitted();
-            administration.forgetLeavers();
+            administration.maintain(policy.repairAfter());
         } catch (IOException | RuntimeException e) {
             if (!hasEnded.get()) {
                 problems.warn(Problems.rootMessage(e));
@@ -358,14 +386,36 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 view.id(),
                 run,
                 serial.incrementAndGet(),
-                Encoder.VERSION,
+                Encoder.FORMAT,
                 view.placement().version(),
                 millis,
                 shards.values().stream()
                         .mapToLong(LocalShard::headroomBytes)
-                        .reduce(directory.root().toFile().getUsableSpace(), Math::min),
+                        .reduce(disk.usableBytes(), Math::min),
                 view.mayLead(),
-                shards.values().stream().map(shard -> shard.report(millis)).toList());
+                shards.values().stream().map(shard -> shard.report(millis)).toList(),
+                details());
+    }
+
+    private Report.Details details() {
+        List<ShardReplica> running = replicas().toList();
+        return new Report.Details(
+                policy.zone(),
+                view.isStopping(),
+                view.fsyncs().millis(),
+                view.placement().members().stream()
+                        .map(Placement.Member::id)
+                        .filter(id -> !id.equals(view.id()) && !view.reports().isReachable(id))
+                        .toList(),
+                running.stream()
+                        .filter(replica -> replica.group().leader() == null)
+                        .map(ShardReplica::shard)
+                        .toList(),
+                running.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        ShardReplica::shard,
+                                        replica -> replica.group().startIndex())));
     }
 
     private void startShard(int index) {

@@ -1,5 +1,6 @@
 package dev.logkv.cluster.node;
 
+import dev.logkv.LogKV;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.Problems;
@@ -10,20 +11,21 @@ import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.cluster.replica.ShardDirectory;
 import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
- * Founds a cluster of one node, from the stores in its directory. The identity is written last, so
- * a crash leaves a directory that is not a member of the new cluster, and the founding can be
- * repeated.
+ * Makes a directory that of a member. The identity is written last, so a crash leaves a directory
+ * that is not a member of the new cluster, and the founding can be repeated.
  */
 final class Founding {
     private Founding() {}
 
     /**
-     * Gives the stores a new cluster id and empty logs. With their old applied indexes, they would
-     * skip the new logs' entries.
+     * Founds a cluster of one node. Its stores get a new cluster id and empty logs. With their old
+     * applied indexes, they would skip the new logs' entries.
      *
      * @param settings the replicated parameters of {@code CONFIG}
      */
@@ -35,18 +37,55 @@ final class Founding {
             Map<String, String> settings)
             throws IOException {
         var identity = new Identity(UUID.randomUUID(), id, node.address());
-        Placement placement = Placement.ofFounder(identity, shards, settings);
-        LogEntry configuration = LogEntry.firstConfiguration(Voter.of(id, node.address()));
+        create(
+                directory,
+                node,
+                identity,
+                Placement.ofFounder(identity, shards, settings),
+                node.preparer());
+        return identity;
+    }
+
+    /** Records that the cluster has admitted a node. */
+    static Identity join(NodeDirectory directory, Identity identity, Placement placement)
+            throws IOException {
+        directory.becomeMember(identity, placement);
+        Problems.info(
+                "joined the cluster "
+                        + placement.cluster()
+                        + " as "
+                        + placement.name(identity.id()));
+        return identity;
+    }
+
+    /** Creates the node's replicas of a new cluster, in which all assigned members vote. */
+    static void create(
+            NodeDirectory directory,
+            NodeSettings node,
+            Identity identity,
+            Placement placement,
+            Consumer<LogKV> preparer)
+            throws IOException {
+        int shards = placement.replicas().size();
         for (int index = 0; index < shards; index++) {
+            List<String> assigned = placement.replicas().get(index);
+            if (!assigned.contains(identity.id())) {
+                continue;
+            }
+            List<Voter> voters =
+                    placement.members().stream()
+                            .filter(member -> assigned.contains(member.id()))
+                            .map(member -> Voter.of(member.id(), member.address()))
+                            .toList();
             ShardDirectory files = directory.shard(placement.shard(index));
             DurableFiles.createDirectories(files.root());
             ReplicaStore.found(
                     files.store(),
                     files.shard(),
                     node.storeOptions().apply(files.store()),
-                    node.preparer(),
+                    preparer,
                     placement);
-            files.raft().create(configuration);
+            files.raft().create(LogEntry.firstConfiguration(voters));
         }
         directory.becomeMember(identity, placement);
         Problems.info(
@@ -55,6 +94,5 @@ final class Founding {
                         + " with "
                         + shards
                         + (shards == 1 ? " shard" : " shards"));
-        return identity;
     }
 }

@@ -2,17 +2,25 @@ package dev.logkv.cluster.node;
 
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
+import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.replica.ShardReplica;
+import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,11 +38,11 @@ final class Gossip {
     /** A node is logged as unreachable after this time; one that joins fails for a moment too. */
     private static final long LOGGED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /**
-     * After a longer partition, Ratis gets new connections. On the old ones, TCP would wait up to
-     * as long again before it retransmits.
-     */
-    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(PeerNetwork.PING_SECONDS);
+    /** Ratis gets a new connection to a node that answers here, but not there, for this long. */
+    private static final long RECONNECT_MILLIS = 4_000;
+
+    /** How long a starting node waits to hear of a newer placement. */
+    private static final long START_MILLIS_MAX = 2_000;
 
     private record Outage(long sinceNanos, boolean isLogged) {}
 
@@ -46,6 +54,8 @@ final class Gossip {
     private final Consumer<Placement> adopter;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
     private final Map<String, Outage> outages = new ConcurrentHashMap<>();
+    private final Map<String, Long> runs = new ConcurrentHashMap<>();
+    private final Map<String, Long> reconnectedNanos = new ConcurrentHashMap<>();
 
     /**
      * Creates the gossip of a node.
@@ -68,13 +78,56 @@ final class Gossip {
         this.adopter = adopter;
     }
 
+    /** Returns a {@code REPORT} request from no member, which its receiver only answers. */
+    static Encoder strangersRequest(UUID cluster, long placementVersion) {
+        return new Report("", 0, 0, Encoder.FORMAT, placementVersion, 0, 0, false, List.of())
+                .writeTo(new Encoder().putUuid(cluster));
+    }
+
+    /** Asks the other members for a newer placement. Returns the first answer's, or null. */
+    static @Nullable Placement newerPlacement(PeerNetwork network, Identity self, Placement known) {
+        var first = new CompletableFuture<byte @Nullable []>();
+        Encoder request = strangersRequest(self.cluster(), known.version());
+        CompletableFuture<?>[] asked =
+                known.members().stream()
+                        .filter(member -> !member.id().equals(self.id()))
+                        .map(
+                                member ->
+                                        network.send(
+                                                        member.address().forNodes(),
+                                                        PeerNetwork.Method.REPORT,
+                                                        request)
+                                                .thenAccept(
+                                                        reply -> {
+                                                            var _ = Report.readFrom(reply);
+                                                            first.complete(
+                                                                    reply.getOptionalArray());
+                                                        }))
+                        .toArray(CompletableFuture<?>[]::new);
+        var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> first.complete(null));
+        return first.completeOnTimeout(null, START_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .<@Nullable Placement>thenApply(
+                        bytes -> bytes == null ? null : Placement.decode(bytes))
+                .<@Nullable Placement>handle(
+                        (newer, _) ->
+                                newer != null
+                                                && newer.version() > known.version()
+                                                && known.fits(newer)
+                                        ? newer
+                                        : null)
+                .join();
+    }
+
     void start() {
         peers.serve(PeerNetwork.Method.REPORT, this::answer);
     }
 
     /** Sends a report to the members that have answered the last one. */
     void exchange(Report report) {
-        Encoder request = report.writeTo(peers.request());
+        Encoder request = report.details().writeTo(report.writeTo(peers.request()));
+        for (Map<String, ?> byId : List.of(outages, runs, reconnectedNanos)) {
+            byId.keySet().removeIf(id -> view.placement().member(id) == null);
+        }
         for (Placement.Member member : view.placement().members()) {
             if (!member.id().equals(view.id()) && asking.add(member.id())) {
                 long sentNanos = clock.nanos();
@@ -84,47 +137,86 @@ final class Gossip {
                                         member.address().forNodes(),
                                         PeerNetwork.Method.REPORT,
                                         request)
-                                .thenAccept(reply -> receive(reply, sentNanos))
+                                .thenAccept(reply -> receive(member, reply, sentNanos))
                                 .whenComplete((_, failure) -> answered(member, sentNanos, failure));
             }
         }
     }
 
+    /** Replaces a leader's connections on which followers are silent, although their nodes work. */
+    void reconnectSilent(ShardReplica replica) {
+        for (RaftGroup.Follower follower : replica.group().followers()) {
+            Long last = reconnectedNanos.get(follower.id());
+            Report.Copy copy = view.reports().copy(follower.id(), replica.shard());
+            if (follower.silenceMillis() >= RECONNECT_MILLIS
+                    && copy != null
+                    && copy.isRunning()
+                    && view.reports().isReachable(follower.id())
+                    && view.reports().fsyncMillis(follower.id()) < Topology.Member.SLOW_FSYNC_MILLIS
+                    && (last == null
+                            || TimeUnit.NANOSECONDS.toMillis(clock.nanos() - last)
+                                    >= RECONNECT_MILLIS)) {
+                reconnect(follower.id());
+            }
+        }
+    }
+
     private void answer(Decoder request, Encoder reply) {
-        Report theirs = Report.readFrom(request);
+        Report theirs = Report.readFrom(request).withDetailsFrom(request);
         Placement placement = view.placement();
-        if (placement.member(theirs.id()) != null) {
+        if (placement.member(theirs.id()) != null && !theirs.id().equals(view.id())) {
             view.reports().add(theirs);
         }
-        own.get()
-                .writeTo(reply)
+        Report ours = own.get();
+        ours.writeTo(reply)
                 .putArray(
                         placement.version() > theirs.placementVersion()
                                 ? placement.encode()
                                 : null);
+        ours.details().writeTo(reply);
     }
 
-    private void receive(Decoder reply, long sentNanos) {
+    private void receive(Placement.Member member, Decoder reply, long sentNanos) {
         Report theirs = Report.readFrom(reply);
-        view.clocks().add(theirs.id(), theirs.clockMillis(), sentNanos);
-        view.reports().add(theirs);
         byte[] newer = reply.getOptionalArray();
+        boolean isAsked = theirs.id().equals(member.id());
+        if (isAsked) {
+            view.clocks().add(member.id(), theirs.clockMillis(), sentNanos);
+            view.reports().add(theirs.withDetailsFrom(reply));
+            view.reports().setAnswers(member.id(), true);
+            Long run = runs.put(member.id(), theirs.run());
+            if (run != null && run != theirs.run()) {
+                reconnect(member.id()); // its name may have a new address
+            }
+        }
         if (newer != null) {
             adopter.accept(Placement.decode(newer));
         }
+        if (!isAsked) {
+            if (!member.isLeaving()) { // or else its successor answers, as expected
+                peers.network().disconnect(member.address().forNodes());
+            }
+            throw new RetryException(
+                    "the node " + Identity.shorten(theirs.id()) + " answers at its address");
+        }
+    }
+
+    private void reconnect(String id) {
+        reconnectedNanos.put(id, clock.nanos());
+        raft.reconnect(id);
     }
 
     private void answered(Placement.Member member, long sentNanos, @Nullable Throwable failure) {
         String id = member.id();
         Outage outage = outages.computeIfAbsent(id, _ -> new Outage(sentNanos, false));
         long nanos = clock.nanos() - outage.sinceNanos();
+        view.reports().setAnswers(id, failure == null);
         if (failure == null) {
             outages.remove(id);
             if (outage.isLogged()) {
                 Problems.info(member + " is reachable again");
-            }
-            if (outage.isLogged() && nanos >= RECONNECT_NANOS) {
-                raft.reconnect(id);
+                // On the old connections, TCP and gRPC would wait up to as long again to retry.
+                reconnect(id);
             }
         } else if (!outage.isLogged() && nanos >= LOGGED_NANOS) {
             outages.put(id, new Outage(outage.sinceNanos(), true));

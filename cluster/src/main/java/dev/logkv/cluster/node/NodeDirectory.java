@@ -1,6 +1,8 @@
 package dev.logkv.cluster.node;
 
+import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.placement.Placement;
@@ -9,6 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,17 @@ final class NodeDirectory implements Closeable {
         return bytes == null ? null : Identity.decode(bytes);
     }
 
+    /** Returns the id under which an empty node has answered its peers, or null. */
+    static @Nullable String candidate(Path root) throws IOException {
+        byte[] bytes = DurableFiles.read(candidateFile(root));
+        return bytes == null ? null : new Decoder(bytes, "the node's id").getString();
+    }
+
+    /** Returns whether a node without an identity has begun to create replicas from a charter. */
+    static boolean isFounding(Path root) {
+        return Files.exists(candidateFile(root)) && Files.exists(charterFile(root));
+    }
+
     Path root() {
         return root;
     }
@@ -53,6 +67,32 @@ final class NodeDirectory implements Closeable {
 
     ShardDirectory shard(ShardId shard) {
         return new ShardDirectory(root.resolve("shards", Integer.toString(shard.index())), shard);
+    }
+
+    /** Records an empty node's id. Any replicas are from a founding that it has not finished. */
+    void becomeCandidate(String id) throws IOException {
+        DurableFiles.deleteTree(root.resolve("shards"));
+        Files.deleteIfExists(charterFile(root));
+        DurableFiles.write(candidateFile(root), new Encoder().putString(id).toBytes());
+    }
+
+    /** Ends a member's candidacy, before it votes. Its id must never count as empty again. */
+    void endCandidacy() throws IOException {
+        if (Files.deleteIfExists(candidateFile(root))) {
+            DurableFiles.sync(node());
+        }
+    }
+
+    void save(Charter charter) throws IOException {
+        DurableFiles.write(charterFile(root), charter.encode());
+    }
+
+    /** Returns the charter of a member's cluster, if it has one. A recovery leaves an old one. */
+    @Nullable Charter charter(Identity member) throws IOException {
+        Charter charter = Charter.decodeOptional(DurableFiles.read(charterFile(root)));
+        return charter != null && charter.placement().cluster().equals(member.cluster())
+                ? charter
+                : null;
     }
 
     /** Makes this the directory of a member. */
@@ -77,6 +117,14 @@ final class NodeDirectory implements Closeable {
     @Override
     public void close() throws IOException {
         lock.close();
+    }
+
+    private static Path candidateFile(Path root) {
+        return root.resolve("node").resolve("candidate");
+    }
+
+    private static Path charterFile(Path root) {
+        return root.resolve("node").resolve("charter");
     }
 
     private Path placementFile() {

@@ -56,25 +56,48 @@ public final class NodeOpener {
             Identity recorded = NodeDirectory.identity(settings.directory());
             check(settings, recorded);
             boolean recovers = settings.start() instanceof NodeSettings.Recover;
-            String id = recorded == null || recovers ? Identity.newId() : recorded.id();
+            String candidate = candidate(settings, recorded);
+            String id =
+                    recorded == null || recovers
+                            ? Objects.requireNonNullElseGet(candidate, Identity::newId)
+                            : recorded.id();
             var network = new PeerNetwork(settings.credentials());
             opened.push(network);
             // Before the directory changes, so that a port in use leaves it as it was.
             var raft = new RaftHost(id, settings, network, clock);
             opened.push(raft);
-            int shards = recorded == null ? prepare(settings) : 0;
+            boolean resumes = candidate != null && NodeDirectory.isFounding(settings.directory());
+            int shards = recorded == null && !resumes ? prepare(settings) : 0;
             var directory = new NodeDirectory(settings.directory());
             opened.push(directory);
-            if (!Objects.equals(recorded, NodeDirectory.identity(settings.directory()))) {
+            if (!Objects.equals(recorded, NodeDirectory.identity(settings.directory()))
+                    || !Objects.equals(candidate, candidate(settings, recorded))) {
                 throw new IllegalStateException(
                         "another node has started in " + settings.directory());
             }
             Identity identity =
                     recorded != null
                             ? resume(directory, network, settings, recorded, id)
-                            : settings.start() instanceof NodeSettings.Join join
-                                    ? join(directory, network, join, id, settings.address(), clock)
-                                    : Founding.found(directory, settings, id, shards, Map.of());
+                            : switch (settings.start()) {
+                                case NodeSettings.Join join ->
+                                        join(directory, network, join, id, settings, clock);
+                                case NodeSettings.Bootstrap peers ->
+                                        new Bootstrap(
+                                                        directory, settings, peers, network, id,
+                                                        clock)
+                                                .run();
+                                default ->
+                                        Founding.found(directory, settings, id, shards, Map.of());
+                            };
+            directory.endCandidacy();
+            new Hello(
+                            id,
+                            Hello.State.MEMBER,
+                            identity.cluster().toString(),
+                            "",
+                            "",
+                            directory.charter(identity))
+                    .offer(network);
             var node = new ClusterNode(settings, identity, directory, network, raft, clock);
             opened.clear();
             return node;
@@ -83,6 +106,13 @@ public final class NodeOpener {
         } finally {
             opened.forEach(NodeOpener::closeAfterFailure);
         }
+    }
+
+    private static @Nullable String candidate(NodeSettings settings, @Nullable Identity recorded)
+            throws IOException {
+        return recorded == null && settings.start() instanceof NodeSettings.Bootstrap
+                ? NodeDirectory.candidate(settings.directory())
+                : null;
     }
 
     private static void closeAfterFailure(Closeable part) {
@@ -127,6 +157,11 @@ public final class NodeOpener {
             return new Recovery(directory, settings, () -> {}).run(recorded, cluster, id, network);
         }
         Recovery.checkFinished(directory, recorded);
+        // A node that was removed while it was down should know that before it serves.
+        Placement newer = Gossip.newerPlacement(network, recorded, directory.placement());
+        if (newer != null) {
+            directory.save(newer);
+        }
         return recorded;
     }
 
@@ -135,6 +170,12 @@ public final class NodeOpener {
         if (settings.start() instanceof NodeSettings.Found(int shards)) {
             checkHeap(shards);
             return StoreAdoption.forFounding(settings.directory(), shards, settings.preparer());
+        }
+        if (settings.start() instanceof NodeSettings.Bootstrap peers) {
+            checkHeap(
+                    Math.min(
+                            peers.shards(),
+                            Math.ceilDiv(3 * peers.shards(), peers.peers().size())));
         }
         StoreAdoption.forJoining(settings.directory());
         return 0;
@@ -156,9 +197,11 @@ public final class NodeOpener {
             PeerNetwork network,
             NodeSettings.Join join,
             String id,
-            NodeAddress address,
+            NodeSettings settings,
             NodeClock clock)
             throws IOException {
+        NodeAddress address = settings.address();
+        new Hello(id, Hello.State.JOINING, "", "", "", null).offer(network);
         var problems = new Problems(clock);
         Placement placement =
                 RetryException.retry(
@@ -167,16 +210,17 @@ public final class NodeOpener {
                         () -> {
                             try {
                                 return Administration.requestJoin(
-                                        network, join.member().get(), id, address);
+                                        network,
+                                        join.member().get(),
+                                        id,
+                                        address,
+                                        settings.policy().zone());
                             } catch (UncheckedIOException | RetryException e) {
                                 problems.warn("cannot join yet: " + e.getMessage());
                                 throw new RetryException(
                                         "cannot join the cluster: " + e.getMessage());
                             }
                         });
-        var identity = new Identity(placement.cluster(), id, address);
-        directory.becomeMember(identity, placement);
-        Problems.info("joined the cluster " + placement.cluster() + " as " + placement.name(id));
-        return identity;
+        return Founding.join(directory, new Identity(placement.cluster(), id, address), placement);
     }
 }

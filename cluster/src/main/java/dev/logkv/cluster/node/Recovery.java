@@ -8,7 +8,6 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.base.UnusableException;
 import dev.logkv.cluster.placement.Placement;
-import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.replica.Applied;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -143,9 +141,7 @@ final class Recovery {
 
     /** Any running member may still serve a shard, whose writes the new cluster would lack. */
     private static void checkStopped(Placement old, Identity self, PeerNetwork network) {
-        var stranger =
-                new Report("", 0, 0, Encoder.VERSION, Long.MAX_VALUE, 0, 0, false, List.of());
-        Encoder request = stranger.writeTo(new Encoder().putUuid(old.cluster()));
+        Encoder request = Gossip.strangersRequest(old.cluster(), Long.MAX_VALUE);
         var answers = new LinkedHashMap<Placement.Member, CompletableFuture<Boolean>>();
         for (Placement.Member member : old.members()) {
             if (!member.id().equals(self.id())) {

@@ -47,7 +47,11 @@ final class TopologyView {
                 reports.isReachable(member.id()),
                 member.isLeaving(),
                 report == null ? 0 : report.headroomBytes(),
-                view.clocks().offsetMillis(member.id()));
+                view.clocks().offsetMillis(member.id()),
+                placement.zone(member.id()),
+                report != null && report.details().isStopping(),
+                reports.fsyncMillis(member.id()),
+                report == null ? List.of() : report.details().unreached());
     }
 
     private Topology.Shard shard(int index) {
@@ -58,9 +62,11 @@ final class TopologyView {
         ShardReplica replica = replicas.apply(index);
         if (own != null
                 && replica != null
+                && (reports.works(view.id()) || view.id().equals(leader))
                 && own.configuration().voters().contains(view.id())
                 && (best == null || own.term() >= best.term())) {
-            // A voter notices a leader's silence, and its successor, before the reports show them.
+            // A voter notices a leader's silence, and its successor, before the reports show them,
+            // unless it waits for its disk.
             String known = replica.group().leader();
             leader = known == null || (known.equals(view.id()) && !own.leads()) ? null : known;
         }
@@ -90,7 +96,11 @@ final class TopologyView {
     private boolean canLead(String id, int shard) {
         Report report = reports.recent(id);
         Report.Copy copy = reports.copy(id, shard);
-        return report != null && report.mayLead() && copy != null && copy.isRunning();
+        return report != null
+                && report.mayLead()
+                && reports.isReachable(id)
+                && copy != null
+                && copy.isRunning();
     }
 
     private List<Topology.Copy> copies(
@@ -130,7 +140,8 @@ final class TopologyView {
                                     ? estimate
                                     : best.lags().getOrDefault(id, estimate),
                             last == null ? 0 : last.bytes(),
-                            copy == null ? 0 : copy.snapshotBytes()));
+                            copy == null ? 0 : copy.snapshotBytes(),
+                            view.progress().isCurrent(id, shard)));
         }
         return List.copyOf(copies);
     }

@@ -5,10 +5,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this node's clock with those of the others. A leader whose clock ran ahead would expire
- * keys early on every replica, which cannot be undone. Thread-safe.
+ * Finds the time from this node's clock and those of the others. A leader whose clock ran ahead
+ * would expire keys early on every replica, which cannot be undone. Thread-safe.
  *
  * <p>The others' readings are extrapolated with the monotonic clock. A jump of this node's clock is
  * therefore noticed by the very round that reads it, and not only at the next report.
@@ -22,14 +24,19 @@ public final class Clocks {
     /** For each reachable node, its clock minus the monotonic one. */
     private final Map<String, Long> bases = new ConcurrentHashMap<>();
 
-    /** The same difference for this node's clock, when it last agreed with the majority. */
-    private volatile long agreedBase;
+    /** The same difference for the last time on which most clocks agreed; null before that. */
+    private volatile @Nullable Long agreedBase;
 
-    private volatile boolean hasAgreed;
+    /**
+     * The time as far as the clocks tell.
+     *
+     * @param isAgreed whether most clocks show it now
+     * @param isOwn whether it is from this node's clock, and that can be trusted
+     */
+    public record Time(long millis, boolean isAgreed, boolean isOwn) {}
 
     Clocks(NodeClock clock) {
         this.clock = clock;
-        agreedBase = baseOf(clock.millis());
     }
 
     /**
@@ -53,25 +60,66 @@ public final class Clocks {
     }
 
     /**
-     * Returns whether a current reading of this node's clock agrees with most clocks. In a tie it
-     * does, unless this clock has jumped.
+     * Returns the time at a current reading of this node's clock, or null if no other clock has
+     * been seen yet. It is that of most clocks. If they disagree, it continues the last time on
+     * which they agreed. If they never have, it is the earliest that is possible, so that keys
+     * expire late rather than early.
      *
-     * @param isAlone whether to trust any reading if no other clock is known
+     * @param pastMillis a time that is known to have passed
+     * @param isAlone whether to trust the reading if no other clock is known
      */
-    public boolean agrees(long millis, boolean isAlone) {
+    public @Nullable Time time(long millis, long pastMillis, boolean isAlone) {
         long own = baseOf(millis);
+        if (bases.isEmpty() && isAlone) {
+            return new Time(millis, true, true);
+        }
+        Long majority = bases.isEmpty() ? null : majority(own);
+        if (majority != null) {
+            agreedBase = majority;
+        }
+        Long agreed = majority != null ? majority : agreedBase;
+        if (agreed != null) {
+            boolean isOwn = agree(agreed, own) && (majority == null || majority == own);
+            return new Time(isOwn ? millis : millis + agreed - own, majority != null, isOwn);
+        }
         if (bases.isEmpty()) {
-            return isAlone || (hasAgreed && Math.abs(agreedBase - own) <= TOLERANCE_MILLIS);
+            return null;
         }
-        int votes = 1;
+        long[] times =
+                LongStream.concat(LongStream.of(own), bases.values().stream().mapToLong(b -> b))
+                        .map(base -> millis + base - own)
+                        .sorted()
+                        .toArray();
+        return new Time(
+                LongStream.of(times)
+                        .filter(time -> time >= pastMillis - TOLERANCE_MILLIS)
+                        .findFirst()
+                        .orElse(times[0]),
+                false,
+                false);
+    }
+
+    /** Returns the base of a clock with which most agree, preferably this node's; or null. */
+    private @Nullable Long majority(long own) {
+        if (hasMajority(own, own)) {
+            return own;
+        }
+        return bases.values().stream()
+                .filter(base -> hasMajority(base, own))
+                .min(Long::compare)
+                .orElse(null);
+    }
+
+    private boolean hasMajority(long candidate, long own) {
+        int votes = agree(candidate, own) ? 1 : -1;
         for (long base : bases.values()) {
-            votes += Math.abs(base - own) <= TOLERANCE_MILLIS ? 1 : -1;
+            votes += agree(candidate, base) ? 1 : -1;
         }
-        if (votes > 0) {
-            agreedBase = own;
-            hasAgreed = true;
-        }
-        return votes >= 0 && Math.abs(agreedBase - own) <= TOLERANCE_MILLIS;
+        return votes > 0;
+    }
+
+    private static boolean agree(long base, long other) {
+        return Math.abs(base - other) <= TOLERANCE_MILLIS;
     }
 
     private long baseOf(long millis) {

@@ -1,6 +1,7 @@
 package dev.logkv.cluster.placement;
 
 import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.server.spi.Topology;
 
 /**
  * What this node knows about its cluster: the newest placement that it has seen, the members'
@@ -11,6 +12,8 @@ public final class ClusterView {
     private final NodeClock clock;
     private final Reports reports;
     private final Clocks clocks;
+    private final Progress progress;
+    private final FsyncLatency fsyncs;
     private volatile Placement placement;
     private volatile boolean isStopping;
 
@@ -20,6 +23,8 @@ public final class ClusterView {
         this.clock = clock;
         reports = new Reports(clock);
         clocks = new Clocks(clock);
+        progress = new Progress(reports, clock);
+        fsyncs = new FsyncLatency(clock);
     }
 
     /** Returns this node's id. */
@@ -39,9 +44,27 @@ public final class ClusterView {
         return clocks;
     }
 
-    /** Returns false if this node is stopping or its clock is wrong. */
+    public Progress progress() {
+        return progress;
+    }
+
+    public FsyncLatency fsyncs() {
+        return fsyncs;
+    }
+
+    public boolean isStopping() {
+        return isStopping;
+    }
+
+    /** Returns false if the other clocks do not confirm this node's. */
+    public boolean trustsClock() {
+        Clocks.Time time = clocks.time(clock.millis(), 0, true);
+        return time != null && time.isOwn();
+    }
+
+    /** Returns false if another node should lead: this one stops, or has a bad clock or disk. */
     public boolean mayLead() {
-        return !isStopping && clocks.agrees(clock.millis(), true);
+        return !isStopping && trustsClock() && fsyncs.millis() < Topology.Member.SLOW_FSYNC_MILLIS;
     }
 
     /** Replaces the placement with a newer, committed one. */

@@ -5,7 +5,9 @@ import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.Topology;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version increases by one with each change
  * @param replicas for each shard the assigned members, of which the first is the preferred leader
+ * @param settings those of {@code CONFIG}, and the cluster's own. Every release preserves them
  */
 public record Placement(
         UUID cluster,
@@ -24,6 +27,10 @@ public record Placement(
         List<Member> members,
         List<List<String>> replicas,
         Map<String, String> settings) {
+    // Names of settings. On disk: never change.
+    static final String ZONE_PREFIX = "zone of ";
+    static final String PREFERS_LEADER = "prefers leader";
+
     /** A node. One that is leaving has no assignments, but may still have replicas. */
     public record Member(String id, NodeAddress address, boolean isLeaving) {
         @Override
@@ -40,11 +47,50 @@ public record Placement(
 
     public static Placement ofFounder(Identity founder, int shards, Map<String, String> settings) {
         return new Placement(
-                founder.cluster(),
-                1,
-                List.of(new Member(founder.id(), founder.address(), false)),
-                Collections.nCopies(shards, List.of(founder.id())),
-                settings);
+                        founder.cluster(),
+                        1,
+                        List.of(new Member(founder.id(), founder.address(), false)),
+                        Collections.nCopies(shards, List.of(founder.id())),
+                        settings)
+                .inNewestFormat();
+    }
+
+    /** Returns this as the first version of a cluster whose members all run this release. */
+    public Placement inNewestFormat() {
+        var kept = new TreeMap<>(settings);
+        kept.keySet().removeIf(this::isOrphan);
+        kept.put(Topology.FORMAT, Integer.toString(Encoder.FORMAT));
+        return new Placement(cluster, 1, members, replicas, kept);
+    }
+
+    /** Returns the newest format that all members support. */
+    public int format() {
+        return Integer.parseInt(settings.getOrDefault(Topology.FORMAT, "1"));
+    }
+
+    /** Returns a member's zone, which is empty if it has none. */
+    public String zone(String id) {
+        return settings.getOrDefault(ZONE_PREFIX + id, "");
+    }
+
+    /** Returns whether another placement is one that a node with this one could run on. */
+    public boolean fits(Placement other) {
+        return other.cluster.equals(cluster)
+                && other.replicas.size() == replicas.size()
+                && other.settings.getOrDefault(Topology.FORMAT, "1").matches("\\d{1,9}")
+                && other.replicas.stream()
+                        .allMatch(
+                                ids ->
+                                        !ids.isEmpty()
+                                                && new HashSet<>(ids).size() == ids.size()
+                                                && ids.stream()
+                                                        .allMatch(id -> other.member(id) != null));
+    }
+
+    /** Returns whether a setting is about a node that is no member. */
+    boolean isOrphan(String setting) {
+        return setting.startsWith(ZONE_PREFIX)
+                && member(setting.substring(ZONE_PREFIX.length())) == null;
     }
 
     public ShardId shard(int index) {
@@ -61,9 +107,11 @@ public record Placement(
         return member == null ? Identity.shorten(id) : member.toString();
     }
 
-    /** Returns the member that should lead a shard. With one shard there is nothing to balance. */
+    /** Returns the member that should lead a shard. One shard has none until it is chosen. */
     public @Nullable String preferredLeader(int shard) {
-        return replicas.size() > 1 ? replicas.get(shard).getFirst() : null;
+        return replicas.size() > 1 || settings.containsKey(PREFERS_LEADER)
+                ? replicas.get(shard).getFirst()
+                : null;
     }
 
     public byte[] encode() {

@@ -1,6 +1,5 @@
 package dev.logkv.cluster.placement;
 
-import dev.logkv.cluster.base.RetryException;
 import dev.logkv.server.spi.NodeAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,7 +9,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +25,44 @@ public final class Planner {
 
     private final Placement current;
     private final Predicate<String> isReachable;
+    private final IntFunction<List<String>> voters;
     private final List<Placement.Member> members;
     private final List<List<String>> replicas = new ArrayList<>();
     private final Map<String, String> settings;
 
+    /** Creates a planner for a cluster whose assigned members all vote. */
     public Planner(Placement current, Predicate<String> isReachable) {
+        this(current, isReachable, current.replicas()::get);
+    }
+
+    /**
+     * Creates a planner.
+     *
+     * @param voters returns those of a shard, or none if it has no leader
+     */
+    public Planner(
+            Placement current, Predicate<String> isReachable, IntFunction<List<String>> voters) {
         this.current = current;
-        this.isReachable = isReachable;
+        this.isReachable = id -> current.member(id) == null || isReachable.test(id); // or it joins
+        this.voters = voters;
         members = new ArrayList<>(current.members());
         current.replicas().forEach(assigned -> replicas.add(new ArrayList<>(assigned)));
         settings = new HashMap<>(current.settings());
     }
 
-    /** Returns the next version, or the current one if nothing was changed. */
+    /**
+     * Returns the next version, or the current one if nothing was changed. Every change passes the
+     * same check here: a shard gives up a member only while it has a working majority, and only if
+     * it will have one afterwards.
+     */
     public Placement result() {
+        for (int shard = 0; shard < replicas.size(); shard++) {
+            for (String id : current.replicas().get(shard)) {
+                if (!replicas.get(shard).contains(id)) {
+                    checkCanSpare(shard, id);
+                }
+            }
+        }
         boolean same =
                 members.equals(current.members())
                         && replicas.equals(current.replicas())
@@ -48,52 +73,106 @@ public final class Planner {
                         current.cluster(), current.version() + 1, members, replicas, settings);
     }
 
-    /** Adds a node. It takes over from a member at its address, which must have lost its disk. */
-    public void join(String id, NodeAddress address) {
-        if (current.member(id) != null) {
-            return;
+    /**
+     * Adds a node. It takes over from a member at its address, which seems to have lost its disk.
+     * That one only begins to leave, so it can still vote if it returns before it was replaced.
+     */
+    public void join(String id, NodeAddress address, String zone) {
+        if (current.member(id) == null) {
+            displace(id, address);
+            members.add(new Placement.Member(id, address, false));
+            setZone(id, zone);
+            fill();
         }
-        for (Placement.Member former : current.members()) {
-            if (former.address().forNodes().equals(address.forNodes())
-                    || former.address().forClients().equals(address.forClients())) {
-                if (isReachable.test(former.id())) {
-                    throw new RetryException(
-                            "the member " + former + " has this address and is running");
-                }
-                members.remove(former);
-                for (List<String> assigned : replicas) {
-                    boolean hasIt = assigned.contains(id);
-                    assigned.replaceAll(each -> each.equals(former.id()) && !hasIt ? id : each);
-                    assigned.remove(former.id());
-                }
-            }
-        }
-        members.add(new Placement.Member(id, address, false));
-        fill();
     }
 
     /** Assigns a member's replicas to others. */
     public void remove(String id) {
-        Placement.Member member = current.member(id);
-        if (member == null) {
-            throw new IllegalStateException("no member has the id " + id);
-        }
-        members.set(members.indexOf(member), new Placement.Member(id, member.address(), true));
+        setLeaving(id, true);
         replicas.forEach(assigned -> assigned.remove(id));
         fill();
-        for (List<String> assigned : replicas) {
-            if (2 * assigned.stream().filter(isReachable).count() <= assigned.size()) {
-                throw new IllegalStateException(
-                        "without "
-                                + member
-                                + ", a shard would have no majority of running nodes; first add a node, or remove those that are down");
+    }
+
+    /** Keeps a leaving member. It gets back the replicas whose successors do not vote yet. */
+    public void cancelRemoval(String id) {
+        if (!existing(id).isLeaving()) {
+            return;
+        }
+        displace(id, existing(id).address());
+        setLeaving(id, false);
+        for (int shard = 0; shard < replicas.size(); shard++) {
+            List<String> assigned = replicas.get(shard);
+            List<String> voting = voters.apply(shard);
+            if (voting.contains(id) && !assigned.contains(id)) {
+                assigned.stream()
+                        .filter(each -> !voting.contains(each))
+                        .findFirst()
+                        .ifPresent(assigned::remove);
+                if (assigned.size() < REPLICAS) {
+                    assigned.add(id);
+                }
             }
+        }
+        fill();
+    }
+
+    /**
+     * Gives the replicas of one lost member to spare ones, unless replicas are still being copied.
+     * It remains a member. Returns a description, or null if nothing can be done.
+     */
+    public @Nullable String repair(Predicate<String> isLost) {
+        if (IntStream.range(0, replicas.size()).anyMatch(this::isCopying)) {
+            return null;
+        }
+        for (String lost : active().stream().filter(isLost).toList()) {
+            var repaired = new ArrayList<Integer>();
+            for (int shard = 0; shard < replicas.size(); shard++) {
+                List<String> assigned = replicas.get(shard);
+                Optional<String> spare = candidate(assigned, lost).filter(isReachable);
+                if (assigned.contains(lost)
+                        && spare.isPresent()
+                        && hasMajority(voters.apply(shard))) {
+                    assigned.remove(lost);
+                    assigned.add(spare.get());
+                    repaired.add(shard);
+                }
+            }
+            if (!repaired.isEmpty()) {
+                return current.name(lost)
+                        + " is silent; spare nodes take over its replicas of the shards "
+                        + repaired;
+            }
+        }
+        return null;
+    }
+
+    /** Makes a member the preferred leader of a shard. */
+    public void preferLeader(int shard, String id) {
+        if (shard < 0 || shard >= replicas.size()) {
+            throw new IllegalStateException("the cluster has no shard " + shard);
+        }
+        List<String> assigned = replicas.get(shard);
+        if (!assigned.contains(id) || !isReachable.test(id)) {
+            throw new IllegalStateException(
+                    existing(id) + " has no running replica of shard " + shard);
+        }
+        Collections.swap(assigned, 0, assigned.indexOf(id));
+        settings.put(Placement.PREFERS_LEADER, "yes");
+    }
+
+    /** Records a member's zone, unless it is empty. */
+    public void setZone(String id, String zone) {
+        if (!zone.isEmpty()) {
+            settings.put(Placement.ZONE_PREFIX + id, zone);
         }
     }
 
     /** Drops a leaving member that no shard counts on any more. */
     public void forget(String id) {
         members.removeIf(member -> member.id().equals(id) && member.isLeaving());
+        if (members.stream().noneMatch(member -> member.id().equals(id))) {
+            settings.remove(Placement.ZONE_PREFIX + id);
+        }
     }
 
     public void configure(String name, String value) {
@@ -109,55 +188,174 @@ public final class Planner {
                                 + " is unreachable; start it or remove it before rebalancing");
             }
         }
-        String move = moveReplica();
+        String move = separateZones();
+        move = move != null ? move : moveReplica();
         return move != null ? move : moveLeader();
     }
 
-    /** Gives every shard as many replicas as possible, on the least loaded running members. */
+    private void checkCanSpare(int shard, String id) {
+        if (!hasMajority(replicas.get(shard))) {
+            throw new IllegalStateException(
+                    "without "
+                            + current.name(id)
+                            + ", a shard would have no majority of running nodes; first add a node, or remove those that are down");
+        }
+        if (!hasMajority(voters.apply(shard))) {
+            throw new IllegalStateException(
+                    "shard "
+                            + shard
+                            + " has no majority now, and may need the vote of "
+                            + current.name(id)
+                            + "; start its nodes on their own directories");
+        }
+    }
+
+    private boolean hasMajority(List<String> ids) {
+        return 2
+                        * ids.stream()
+                                .filter(
+                                        id ->
+                                                isReachable.test(id)
+                                                        && members.stream()
+                                                                .anyMatch(
+                                                                        member ->
+                                                                                member.id()
+                                                                                        .equals(
+                                                                                                id)))
+                                .count()
+                > ids.size();
+    }
+
+    private boolean isCopying(int shard) {
+        List<String> voting = voters.apply(shard);
+        return !voting.isEmpty()
+                && replicas.get(shard).stream()
+                        .anyMatch(id -> isReachable.test(id) && !voting.contains(id));
+    }
+
+    /** Gives a node the replicas of the other members at its address, which must be down. */
+    private void displace(String id, NodeAddress address) {
+        for (Placement.Member former : current.members()) {
+            boolean collides =
+                    former.address().forNodes().equals(address.forNodes())
+                            || former.address().forClients().equals(address.forClients());
+            if (!collides || former.id().equals(id)) {
+                continue;
+            }
+            if (isReachable.test(former.id())) {
+                throw new IllegalStateException(
+                        "the member " + former + " has this address and is running");
+            }
+            setLeaving(former.id(), true);
+            for (List<String> assigned : replicas) {
+                boolean hasIt = assigned.contains(id);
+                assigned.replaceAll(each -> each.equals(former.id()) && !hasIt ? id : each);
+                assigned.remove(former.id());
+            }
+        }
+    }
+
+    private Placement.Member existing(String id) {
+        Placement.Member member = current.member(id);
+        if (member == null) {
+            throw new IllegalStateException("no member has the id " + id);
+        }
+        return member;
+    }
+
+    private void setLeaving(String id, boolean isLeaving) {
+        var changed = new Placement.Member(id, existing(id).address(), isLeaving);
+        members.replaceAll(member -> member.id().equals(id) ? changed : member);
+    }
+
+    /** Returns the best member to add to a shard: a running one, in another zone, and idle. */
+    private Optional<String> candidate(List<String> assigned, @Nullable String replaced) {
+        return active().stream()
+                .filter(id -> !assigned.contains(id))
+                .min(
+                        Comparator.comparing((String id) -> !isReachable.test(id))
+                                .thenComparingLong(id -> neighbors(id, assigned, replaced))
+                                .thenComparingLong(this::replicaCount));
+    }
+
+    /** Returns how many other assigned members, apart from one, are in a member's zone. */
+    private long neighbors(String id, List<String> assigned, @Nullable String except) {
+        String zone = settings.get(Placement.ZONE_PREFIX + id);
+        return assigned.stream()
+                .filter(other -> !other.equals(id) && !other.equals(except))
+                .filter(
+                        other ->
+                                zone != null
+                                        && zone.equals(settings.get(Placement.ZONE_PREFIX + other)))
+                .count();
+    }
+
+    /** Gives every shard as many replicas as possible. */
     private void fill() {
         boolean added = false;
         for (List<String> assigned : replicas) {
-            List<String> candidates =
-                    active().stream()
-                            .filter(id -> !assigned.contains(id))
-                            .sorted(
-                                    Comparator.comparing(
-                                                    (String id) ->
-                                                            current.member(id) != null
-                                                                    && !isReachable.test(id))
-                                            .thenComparingLong(this::replicaCount))
-                            .limit(REPLICAS - assigned.size())
-                            .toList();
-            added |= assigned.addAll(candidates);
+            for (int count = assigned.size(); count < REPLICAS; count++) {
+                added |= candidate(assigned, null).map(assigned::add).orElse(false);
+            }
         }
         while (added && moveLeader() != null) {
             // Unlike a replica, a leader moves without copying data.
         }
     }
 
-    private @Nullable String moveReplica() {
-        List<String> byLoad =
-                active().stream().sorted(Comparator.comparingLong(this::replicaCount)).toList();
-        String from = byLoad.getLast();
-        String to = byLoad.getFirst();
-        if (replicaCount(from) - replicaCount(to) <= 1) {
-            return null;
+    private @Nullable String separateZones() {
+        for (int shard = 0; shard < replicas.size(); shard++) {
+            List<String> assigned = replicas.get(shard);
+            for (String from : byLoad().reversed()) {
+                String to = assigned.contains(from) ? candidate(assigned, from).orElse(null) : null;
+                if (to != null && neighbors(to, assigned, from) < neighbors(from, assigned, null)) {
+                    return move(shard, from, to);
+                }
+            }
         }
-        // Among the shards that can move, prefer one that then has a leader on an idle member.
+        return null;
+    }
+
+    private @Nullable String moveReplica() {
+        List<String> byLoad = byLoad();
+        for (String from : byLoad.reversed()) {
+            for (String to : byLoad) {
+                if (replicaCount(from) - replicaCount(to) <= 1) {
+                    break;
+                }
+                Optional<Integer> shard = movable(from, to);
+                if (shard.isPresent()) {
+                    return move(shard.get(), from, to);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Among the shards that can move, prefers one that then has a leader on an idle member. */
+    private Optional<Integer> movable(String from, String to) {
         boolean movesLeader = leaderCount(from) > leaderCount(to) + 1;
-        int shard =
-                IntStream.range(0, replicas.size())
-                        .filter(
-                                i ->
-                                        replicas.get(i).contains(from)
-                                                && !replicas.get(i).contains(to))
-                        .boxed()
-                        .min(
-                                Comparator.comparing(
-                                        i ->
-                                                replicas.get(i).getFirst().equals(from)
-                                                        != movesLeader))
-                        .orElseThrow();
+        return IntStream.range(0, replicas.size())
+                .filter(shard -> mayMove(replicas.get(shard), from, to))
+                .boxed()
+                .min(
+                        Comparator.comparing(
+                                shard ->
+                                        replicas.get(shard).getFirst().equals(from)
+                                                != movesLeader));
+    }
+
+    private boolean mayMove(List<String> assigned, String from, String to) {
+        return assigned.contains(from)
+                && !assigned.contains(to)
+                && neighbors(to, assigned, from) <= neighbors(from, assigned, null);
+    }
+
+    private List<String> byLoad() {
+        return active().stream().sorted(Comparator.comparingLong(this::replicaCount)).toList();
+    }
+
+    private String move(int shard, String from, String to) {
         replicas.get(shard).replaceAll(id -> id.equals(from) ? to : id);
         return "moving a replica of shard "
                 + shard

@@ -4,6 +4,8 @@ import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param run a random number for each start of the node
  * @param serial orders the reports of one run
  * @param formatMax the newest format version that it reads
- * @param mayLead false if it is stopping or its clock is wrong
+ * @param mayLead false if it is stopping, or its clock is wrong or its disk slow
  */
 public record Report(
         String id,
@@ -23,7 +25,60 @@ public record Report(
         long clockMillis,
         long headroomBytes,
         boolean mayLead,
-        List<Copy> copies) {
+        List<Copy> copies,
+        Details details) {
+    /** Creates a report of format 1. */
+    public Report(
+            String id,
+            long run,
+            long serial,
+            int formatMax,
+            long placementVersion,
+            long clockMillis,
+            long headroomBytes,
+            boolean mayLead,
+            List<Copy> copies) {
+        this(
+                id,
+                run,
+                serial,
+                formatMax,
+                placementVersion,
+                clockMillis,
+                headroomBytes,
+                mayLead,
+                copies,
+                Details.NONE);
+    }
+
+    /**
+     * What format 2 adds. It is at the end of a message, where an earlier release ignores it.
+     *
+     * @param zone empty if the node was started without one
+     * @param unreached the members that do not answer it
+     * @param leaderless the shards whose replica runs, but knows no leader
+     * @param logStarts by shard, the first index of its Raft log
+     */
+    public record Details(
+            String zone,
+            boolean isStopping,
+            long fsyncMillis,
+            List<String> unreached,
+            List<Integer> leaderless,
+            Map<Integer, Long> logStarts) {
+        static final Details NONE = new Details("", false, 0, List.of(), List.of(), Map.of());
+
+        public Encoder writeTo(Encoder out) {
+            return out.putString(zone)
+                    .putBoolean(isStopping)
+                    .putLong(fsyncMillis)
+                    .putAll(unreached, out::putString)
+                    .putAll(leaderless, out::putInt)
+                    .putAll(
+                            new TreeMap<>(logStarts).entrySet(),
+                            start -> out.putInt(start.getKey()).putLong(start.getValue()));
+        }
+    }
 
     /**
      * The state of one replica.
@@ -64,6 +119,43 @@ public record Report(
         return copies.stream().filter(copy -> copy.shard() == shard).findAny().orElse(null);
     }
 
+    /**
+     * Returns the index from which a replica's log can continue a store, or -1 if it is unknown.
+     */
+    public long indexMin(int shard) {
+        return details.logStarts().getOrDefault(shard, 0L) - 1;
+    }
+
+    /** Returns this report with the details that end a message, if it has them. */
+    public Report withDetailsFrom(Decoder in) {
+        if (!in.hasMore()) {
+            return this;
+        }
+        var read =
+                new Details(
+                        in.getString(),
+                        in.getBoolean(),
+                        in.getLong(),
+                        in.getAll(in::getString),
+                        in.getAll(in::getInt),
+                        in.getAll(() -> Map.entry(in.getInt(), in.getLong())).stream()
+                                .collect(
+                                        Collectors.toUnmodifiableMap(
+                                                Map.Entry::getKey, Map.Entry::getValue)));
+        return new Report(
+                id,
+                run,
+                serial,
+                formatMax,
+                placementVersion,
+                clockMillis,
+                headroomBytes,
+                mayLead,
+                copies,
+                read);
+    }
+
+    /** Writes all but the details. */
     public Encoder writeTo(Encoder out) {
         return out.putString(id)
                 .putLong(run)

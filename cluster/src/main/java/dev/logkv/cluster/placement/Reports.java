@@ -1,19 +1,27 @@
 package dev.logkv.cluster.placement;
 
 import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.server.spi.Topology;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The latest report of each node, this one included. Thread-safe. */
+/**
+ * The latest report of each node, this one included. Thread-safe.
+ *
+ * <p>A node is <i>heard</i> if a report of it is recent, whichever side has asked. It is
+ * <i>reachable</i> only if it also answers this node's requests, since Raft needs that direction.
+ */
 public final class Reports {
     private static final long INTERVAL_MILLIS_MIN = 500;
 
     /** Every node asks every other, so a large cluster asks less often. */
     private static final long INTERVAL_MILLIS_PER_MEMBER = 20;
 
-    /** A node is unreachable after this many intervals without a report. */
+    /** A report is old after this many intervals. */
     private static final int MISSED_MAX = 4;
 
     private record Received(Report report, long nanos) {}
@@ -22,6 +30,7 @@ public final class Reports {
     public record Leader(String id, Report.Copy copy) {}
 
     private final Map<String, Received> latest = new ConcurrentHashMap<>();
+    private final Set<String> answering = ConcurrentHashMap.newKeySet();
     private final NodeClock clock;
     private final long startNanos;
     private volatile long intervalMillis = INTERVAL_MILLIS_MIN;
@@ -41,9 +50,19 @@ public final class Reports {
                                 : next);
     }
 
+    /** Notes whether a node has answered the last request. */
+    public void setAnswers(String id, boolean answers) {
+        if (answers) {
+            answering.add(id);
+        } else {
+            answering.remove(id);
+        }
+    }
+
     /** Forgets the nodes that are not members. */
     public void retain(Placement placement) {
         latest.keySet().removeIf(id -> placement.member(id) == null);
+        answering.removeIf(id -> placement.member(id) == null);
         intervalMillis =
                 Math.max(
                         INTERVAL_MILLIS_MIN,
@@ -55,6 +74,43 @@ public final class Reports {
     }
 
     public boolean isReachable(String id) {
+        return answering.contains(id) && isHeard(id);
+    }
+
+    /** Returns whether a node is reachable, and its disk does not hang. */
+    public boolean works(String id) {
+        return isReachable(id) && fsyncMillis(id) < Topology.Member.HUNG_FSYNC_MILLIS;
+    }
+
+    /** Returns whether a node works for this one, or for any other that says whom it reaches. */
+    boolean servesAny(String id) {
+        if (isReachable(id)
+                || (isHeard(id) && fsyncMillis(id) >= Topology.Member.HUNG_FSYNC_MILLIS)) {
+            return works(id);
+        }
+        return latest.keySet().stream()
+                .filter(other -> !other.equals(id))
+                .map(this::recent)
+                .anyMatch(
+                        report ->
+                                report != null
+                                        && report.formatMax() >= 2
+                                        && !report.details().unreached().contains(id));
+    }
+
+    /** Returns the last fsync latency that a node has reported, or 0. */
+    public long fsyncMillis(String id) {
+        Report report = last(id);
+        return report == null ? 0 : report.details().fsyncMillis();
+    }
+
+    /** Returns a shard's voters as its leader reports them, or none if it has no leader. */
+    public List<String> voters(int shard) {
+        Leader leader = leader(shard);
+        return leader == null ? List.of() : leader.copy().configuration().voters();
+    }
+
+    public boolean isHeard(String id) {
         Received received = latest.get(id);
         return received != null && isRecent(received.nanos);
     }
@@ -71,18 +127,18 @@ public final class Reports {
         return received == null ? null : received.report;
     }
 
-    /** Returns a node's report if it is reachable, or null. */
+    /** Returns a node's report if it is recent, or null. */
     public @Nullable Report recent(String id) {
-        return isReachable(id) ? last(id) : null;
+        return isHeard(id) ? last(id) : null;
     }
 
-    /** Returns a reachable node's replica of a shard, or null. */
+    /** Returns a node's replica of a shard by a recent report, or null. */
     public Report.@Nullable Copy copy(String id, int shard) {
         Report report = recent(id);
         return report == null ? null : report.copy(shard);
     }
 
-    /** Returns the reachable node that leads a shard in the highest term, or null. */
+    /** Returns the node that has recently led a shard, in the highest term, or null. */
     public @Nullable Leader leader(int shard) {
         Leader leader = null;
         for (String id : latest.keySet()) {

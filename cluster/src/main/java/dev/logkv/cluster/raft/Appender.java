@@ -31,6 +31,9 @@ final class Appender extends GrpcLogAppender {
     /** A follower refuses entries without a predecessor once its snapshot index has advanced. */
     private static final long ANSWER_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Half the default election timeout. */
+    private static final long HEARTBEAT_MILLIS = 300;
+
     private static final String CLOCK_PARAMETER = "logkv.clock";
 
     private final AwaitForSignal signal = new LatchedSignal();
@@ -88,6 +91,20 @@ final class Appender extends GrpcLogAppender {
         LockSupport.parkNanos(notifiedNanos + NOTIFICATION_INTERVAL_NANOS - clock.nanos());
         notifiedNanos = clock.nanos();
         return start;
+    }
+
+    /**
+     * Ratis derives the interval from the leader's election timeout, but a follower's may be less.
+     */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        FollowerInfo follower = getFollower();
+        return Math.min(
+                super.getHeartbeatWaitTimeMs(),
+                Math.max(
+                        HEARTBEAT_MILLIS - follower.getLastRpcResponseTime().elapsedTimeMs(),
+                        HEARTBEAT_MILLIS / 2
+                                - follower.getLastHeartbeatSendTime().elapsedTimeMs()));
     }
 
     /** Ratis also wakes the sender after each reply, when there is usually nothing to send. */

@@ -2,6 +2,7 @@ package dev.logkv.cluster.raft;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,9 @@ public final class LogEntry {
     }
 
     /** Returns the configuration with which a new group starts. */
-    public static LogEntry firstConfiguration(Voter founder) {
-        var voters =
-                RaftConfigurationProto.newBuilder().addPeers(founder.toRatis().getRaftPeerProto());
+    public static LogEntry firstConfiguration(List<Voter> founders) {
+        var voters = RaftConfigurationProto.newBuilder();
+        founders.forEach(founder -> voters.addPeers(founder.toRatis().getRaftPeerProto()));
         return new LogEntry(LogEntryProto.newBuilder().setConfigurationEntry(voters).build());
     }
 

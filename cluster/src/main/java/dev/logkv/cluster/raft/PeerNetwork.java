@@ -29,6 +29,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +57,15 @@ public final class PeerNetwork implements Closeable {
 
     /** A kind of request. On the wire: never rename. */
     public enum Method {
+        HELLO(3),
         REPORT(5),
         PUBLISH(5),
         JOIN(15),
         REMOVE(15),
         REBALANCE(15),
         CONFIGURE(15),
+        CANCEL_REMOVAL(15),
+        MOVE_LEADER(15),
         OPEN_SNAPSHOT(60),
         READ_SNAPSHOT(15),
         CLOSE_SNAPSHOT(5);
@@ -73,17 +77,31 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
+    /** The node runs an earlier release, which lacks the method. */
+    public static final class UnknownMethodException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        UnknownMethodException(String address) {
+            super("the node at " + address + " runs an earlier release; upgrade it first");
+        }
+    }
+
     /** Serves a request. It may block, and refuses with an {@link IllegalStateException}. */
     public interface Handler {
         void handle(Decoder request, Encoder reply) throws IOException;
     }
 
     private final @Nullable GrpcTlsConfig tls;
+    private final @Nullable SslContext clientTls;
     private final Map<Method, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
+    /** The channels that take no new requests, but may have some in progress. */
+    private final Set<ManagedChannel> draining = ConcurrentHashMap.newKeySet();
+
     public PeerNetwork(NodeSettings.@Nullable Credentials credentials) {
         tls = credentials == null ? null : RaftSettings.tls(credentials);
+        clientTls = tls == null ? null : GrpcUtil.buildSslContextForClient(tls);
     }
 
     @Nullable GrpcTlsConfig tls() {
@@ -105,12 +123,20 @@ public final class PeerNetwork implements Closeable {
     }
 
     /**
-     * Sends a request to a Raft address. The result fails with an {@link IllegalStateException},
-     * which is a {@link RetryException} unless the node has refused for good.
+     * Sends a request to a Raft address, and never throws. The result fails with an {@link
+     * IllegalStateException}, which is a {@link RetryException} unless the node has refused for
+     * good.
      */
     public CompletableFuture<Decoder> send(String address, Method method, Encoder request) {
         var result = new CompletableFuture<byte[]>();
-        ManagedChannel channel = channels.computeIfAbsent(address, this::connect);
+        ManagedChannel channel;
+        try {
+            channel = channels.computeIfAbsent(address, this::connect);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException(
+                            "cannot connect to " + address + ": " + Problems.rootMessage(e)));
+        }
         ClientCalls.asyncUnaryCall(
                 channel.newCall(
                         descriptor(method),
@@ -125,7 +151,10 @@ public final class PeerNetwork implements Closeable {
 
                     @Override
                     public void onError(Throwable failure) {
-                        result.completeExceptionally(translate(channel, address, failure));
+                        if (Status.fromThrowable(failure).getCode() != Status.Code.ABORTED) {
+                            drain(address, channel);
+                        }
+                        result.completeExceptionally(translate(address, failure));
                     }
 
                     @Override
@@ -143,13 +172,18 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Closes the connections to all other addresses. */
+    /** Closes the connections to all other addresses, after their requests in progress. */
     public void retain(Set<String> addresses) {
-        for (String address : List.copyOf(channels.keySet())) {
-            ManagedChannel channel = addresses.contains(address) ? null : channels.remove(address);
-            if (channel != null) {
-                channel.shutdownNow();
-            }
+        channels.keySet().stream()
+                .filter(address -> !addresses.contains(address))
+                .forEach(this::disconnect);
+    }
+
+    /** Makes the next request to an address resolve it and connect again, as any failure does. */
+    public void disconnect(String address) {
+        ManagedChannel channel = channels.get(address);
+        if (channel != null) {
+            drain(address, channel);
         }
     }
 
@@ -157,6 +191,14 @@ public final class PeerNetwork implements Closeable {
     @Override
     public void close() {
         retain(Set.of());
+        draining.forEach(ManagedChannel::shutdownNow);
+    }
+
+    private void drain(String address, ManagedChannel channel) {
+        draining.removeIf(ManagedChannel::isTerminated);
+        draining.add(channel);
+        channels.remove(address, channel);
+        channel.shutdown();
     }
 
     private void answer(Method method, byte[] request, StreamObserver<byte[]> observer) {
@@ -177,18 +219,15 @@ public final class PeerNetwork implements Closeable {
         observer.onCompleted();
     }
 
-    private static IllegalStateException translate(
-            ManagedChannel channel, String address, Throwable failure) {
+    private static IllegalStateException translate(String address, Throwable failure) {
         Status status = Status.fromThrowable(failure);
         String description = String.valueOf(status.getDescription());
         return switch (status.getCode()) {
             case FAILED_PRECONDITION -> new IllegalStateException(description);
             case ABORTED -> new RetryException(description);
             case DEADLINE_EXCEEDED -> new RetryException(address + " does not answer");
-            default -> {
-                channel.resetConnectBackoff();
-                yield new RetryException("cannot reach " + address + ": " + explain(failure));
-            }
+            case UNIMPLEMENTED -> new UnknownMethodException(address);
+            default -> new RetryException("cannot reach " + address + ": " + explain(failure));
         };
     }
 
@@ -220,10 +259,7 @@ public final class PeerNetwork implements Closeable {
                         .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
                         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX);
-        return (tls == null
-                        ? builder.usePlaintext()
-                        : builder.sslContext(GrpcUtil.buildSslContextForClient(tls)))
-                .build();
+        return (clientTls == null ? builder.usePlaintext() : builder.sslContext(clientTls)).build();
     }
 
     private static MethodDescriptor<byte[], byte[]> descriptor(Method method) {

@@ -38,6 +38,8 @@ public final class RaftGroup {
     /** A number that {@link #nextCall} never returns. */
     public static final long NO_CALL = 0;
 
+    private static final long STEP_DOWN_MILLIS = 1_000;
+
     /**
      * The latest configuration in the log, committed or not.
      *
@@ -103,6 +105,27 @@ public final class RaftGroup {
     public boolean leads() {
         DivisionInfo info = division.getInfo();
         return info.isLeader() && info.isLeaderReady();
+    }
+
+    /** Returns whether this member has won an election, and has not been deposed since. */
+    public boolean isElected() {
+        return division.getInfo().isLeader();
+    }
+
+    /** Makes a leader a follower, which needs no disk. An election follows. */
+    public void stepDown() {
+        var request =
+                new TransferLeadershipRequest(
+                        caller.id(), server.getId(), id, nextCall(), null, STEP_DOWN_MILLIS);
+        var _ = attempt(() -> server.transferLeadershipAsync(request));
+    }
+
+    /** Sets the least time for which this member waits for a leader, and for votes. */
+    public void setElectionTimeout(long millis) {
+        if (millis != division.properties().minRpcTimeoutMs()) {
+            ElectionTimeout.set(division.properties(), millis);
+            ElectionTimeout.set(server.getProperties(), millis);
+        }
     }
 
     /** Returns the node that this member takes for the leader, or null. */

@@ -54,6 +54,7 @@ public final class RaftHost implements Closeable {
                         .setStateMachineRegistry(
                                 group -> Objects.requireNonNull(machines.get(group)))
                         .build();
+        RaftSettings.afterServerIsBuilt(server.getProperties(), settings);
         try {
             server.start();
         } catch (ExitUtils.ExitException e) {

@@ -24,10 +24,10 @@ final class RaftSettings {
     /** An entry, and what Ratis adds to it. */
     static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf(RaftGroup.ENTRY_BYTES_MAX + 1024);
 
-    /** A follower waits between one and two of these timeouts before it starts an election. */
-    private static final TimeDuration ELECTION_TIMEOUT_MIN = millis(600);
+    /** A vote takes two fsyncs, however slow they are. The election has its own timeout. */
+    private static final TimeDuration VOTE_TIMEOUT = millis(120_000);
 
-    private static final TimeDuration ELECTION_TIMEOUT_MAX = millis(1_000);
+    private static final long APPEND_TIMEOUT_MILLIS_MIN = 3_000;
 
     /** Segments are cached whole, and one of small entries takes eight times its size in heap. */
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
@@ -45,8 +45,19 @@ final class RaftSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(properties, unused.toFile());
         configureNetwork(properties, node);
         configureElections(properties);
+        ElectionTimeout.set(properties, node.policy().electionTimeout().toMillis());
         configureLog(properties);
         return properties;
+    }
+
+    /** One property limits votes, which the server reads once, and appends, which leaders read. */
+    static void afterServerIsBuilt(RaftProperties properties, NodeSettings node) {
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties,
+                millis(
+                        Math.max(
+                                APPEND_TIMEOUT_MILLIS_MIN,
+                                5 * node.policy().electionTimeout().toMillis())));
     }
 
     /** Returns mutual TLS on the JDK's implementation. */
@@ -84,8 +95,7 @@ final class RaftSettings {
     }
 
     private static void configureElections(RaftProperties properties) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ELECTION_TIMEOUT_MIN);
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ELECTION_TIMEOUT_MAX);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, VOTE_TIMEOUT);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
         // By default, a pause of a minute closes the server and leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(

@@ -140,9 +140,10 @@ final class Leadership {
     }
 
     private void rewindIfAhead() {
-        long now = clock.millis();
+        Clocks.Time time = replica.servedTime(clock.millis());
         Applied applied = replica.replicaStore().applied();
-        if (applied.millis() - now > REWIND_MILLIS && replica.serves(now)) {
+        if (time != null && time.isAgreed() && applied.millis() - time.millis() > REWIND_MILLIS) {
+            long now = time.millis();
             replica.commitAndWait(
                     new Entry.Rewind(
                             new Entry.Basis(replica.group().term(), applied.accepted()), now));

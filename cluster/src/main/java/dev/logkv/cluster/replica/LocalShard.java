@@ -1,6 +1,5 @@
 package dev.logkv.cluster.replica;
 
-import dev.logkv.LogKVException;
 import dev.logkv.Stats;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.NodeClock;
@@ -46,13 +45,18 @@ public final class LocalShard {
     private static final long RETRY_MILLIS = 500;
     private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int BACKOFF_DOUBLINGS_MAX = 6;
+
+    /** A copy starts over, from another source, after this many passes without progress. */
+    private static final int RESUMPTIONS_MAX = 3;
+
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private record Running(
             ShardReplica replica,
             Leadership leadership,
             LogRetention retention,
-            Stalemate stalemate) {}
+            Stalemate stalemate,
+            Watchdog watchdog) {}
 
     private final ShardDirectory directory;
     private final ShardId shard;
@@ -87,6 +91,9 @@ public final class LocalShard {
     private int failedCopies;
 
     private long nextCopyNanos;
+
+    /** The copy that has made progress, and should be continued; or null. */
+    private @Nullable SnapshotFetch unfinished;
 
     public LocalShard(
             ShardDirectory directory,
@@ -135,6 +142,14 @@ public final class LocalShard {
         return current == null ? null : current.replica();
     }
 
+    /** Runs the {@link Watchdog}, which never blocks. Only the node's tick calls this. */
+    public void watch() {
+        Running current = running;
+        if (current != null) {
+            current.watchdog().step();
+        }
+    }
+
     /** Returns the headroom of the store, or {@link Long#MAX_VALUE} if none is open. */
     public long headroomBytes() {
         return headroomBytes;
@@ -143,7 +158,7 @@ public final class LocalShard {
     public Report.Copy report(long nodeMillis) {
         ShardReplica replica = replica();
         SnapshotFetch copying = fetch;
-        boolean serves = replica != null && replica.serves(nodeMillis);
+        boolean serves = replica != null && replica.servedTime(nodeMillis) != null;
         return new Report.Copy(
                 shard.index(),
                 replica != null && defect == null,
@@ -218,7 +233,8 @@ public final class LocalShard {
                                 new Leadership(replica, view, clock, listener),
                                 new LogRetention(
                                         replica, raft, resources.memoryBytes(), view, clock),
-                                new Stalemate(replica, view, clock));
+                                new Stalemate(replica, view, clock),
+                                new Watchdog(replica, resources.electionTimeout(), view, clock));
                 listener.attach(replica);
                 listener.changed();
             } catch (IOException | RuntimeException e) {
@@ -257,7 +273,7 @@ public final class LocalShard {
         }
         if (current.stalemate().step()) {
             setDefect(
-                    "it has missed a change of the voters, and no leader can be elected without it");
+                    "it has missed a change of the voters or the founding, and no leader can be elected without it");
         }
         current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
         current.leadership().step(defect != null);
@@ -285,25 +301,14 @@ public final class LocalShard {
                 || !resources.fetches().tryAcquire()) {
             return;
         }
-        var copying =
-                new SnapshotFetch(resources.peers(), source, () -> isClosing() || mayDelete());
+        SnapshotFetch copying =
+                unfinished != null && unfinished.source().equals(source)
+                        ? unfinished
+                        : new SnapshotFetch(
+                                resources.peers(), source, () -> isClosing() || mayDelete());
         fetch = copying;
         try {
-            try {
-                copying.run(shard.index(), isCleared(), indexMin, incoming);
-            } catch (IOException | IllegalStateException | LogKVException e) {
-                attempts++;
-                if (copying.index() >= 0) {
-                    clearedIndex = isCleared() ? clearedIndex : copying.index();
-                    nextCopyNanos =
-                            clock.nanos()
-                                    + (BACKOFF_NANOS_MIN
-                                            << Math.min(failedCopies++, BACKOFF_DOUBLINGS_MAX));
-                }
-                DurableFiles.deleteTree(incoming);
-                throw new RetryException(
-                        "cannot get a snapshot from " + source + " yet: " + e.getMessage());
-            }
+            copy(copying, indexMin);
             stop();
             inheritFeeds();
             DurableFiles.deleteTree(storePath);
@@ -318,6 +323,7 @@ public final class LocalShard {
                             shard,
                             copying.totalBytes(),
                             source));
+            unfinished = null;
             clearedIndex = -1;
             failedCopies = 0;
             defect = null;
@@ -325,6 +331,43 @@ public final class LocalShard {
         } finally {
             fetch = null;
             resources.fetches().release();
+        }
+    }
+
+    /** Runs one pass of a copy. Nothing that the source does may stop this node. */
+    private void copy(SnapshotFetch copying, long indexMin) throws IOException {
+        try {
+            copying.run(shard.index(), isCleared(), indexMin, incoming);
+            Reports.Leader leader = view.reports().leader(shard.index());
+            Report report = leader == null ? null : view.reports().last(leader.id());
+            if (report != null && report.indexMin(shard.index()) > copying.index()) {
+                throw new RetryException(
+                        "the leader's log has moved past it, so the newer files follow");
+            }
+        } catch (IOException | RuntimeException e) {
+            if (copying.index() >= 0) {
+                clearedIndex = isCleared() ? clearedIndex : copying.index();
+                failedCopies = copying.hasAdvanced() ? 0 : failedCopies + 1;
+                nextCopyNanos =
+                        clock.nanos()
+                                + (BACKOFF_NANOS_MIN
+                                        << Math.min(failedCopies, BACKOFF_DOUBLINGS_MAX));
+            }
+            if (copying.hasAdvanced() && !(e instanceof IOException)) {
+                unfinished = copying;
+            } else if (unfinished == null
+                    || !unfinished.equals(copying)
+                    || failedCopies >= RESUMPTIONS_MAX
+                    || e instanceof IOException) {
+                attempts++;
+                unfinished = null;
+                DurableFiles.deleteTree(incoming);
+            }
+            throw new RetryException(
+                    "cannot get a snapshot from "
+                            + copying.source()
+                            + " yet: "
+                            + Problems.rootMessage(e));
         }
     }
 
@@ -368,7 +411,11 @@ public final class LocalShard {
                 sources.add(member);
             }
         }
-        sources.removeIf(member -> member.id().equals(view.id()));
+        sources.removeIf(
+                member -> member.id().equals(view.id()) || !view.reports().works(member.id()));
+        if (unfinished != null && sources.contains(unfinished.source())) {
+            return unfinished.source();
+        }
         return sources.isEmpty() || !(isAssigned() || raft.exists())
                 ? null
                 : sources.get(attempts % sources.size());

@@ -7,6 +7,7 @@ import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.raft.RaftGroup;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,11 +28,14 @@ final class LogRetention {
 
     private static final long ABSENT_BYTES_MAX = 1 << 30;
 
-    /** A reachable replica is waited for this many times as long, or it might never catch up. */
+    /**
+     * The log for a reachable replica may be this many times as large, or twice the store. If more
+     * than that is written during a copy, the replica could not catch up anyway.
+     */
     private static final int REACHABLE_FACTOR = 4;
 
-    /** Ratis indexes each entry in the heap. This is several times what that takes. */
-    private static final long HEAP_BYTES_PER_ENTRY = 1 << 10;
+    /** Ratis indexes each entry in the heap. The logs of a node may take its memory budget. */
+    private static final long HEAP_BYTES_PER_ENTRY = 256;
 
     private final ShardReplica replica;
     private final RaftDirectory directory;
@@ -76,19 +80,35 @@ final class LogRetention {
         store.sync();
         long synced = store.synced().index();
         group.setSnapshotIndex(synced);
-        long entriesMax = memoryBytes / HEAP_BYTES_PER_ENTRY / Math.max(1, replicaCount());
-        double fullness =
-                Math.max(
-                        (double) directory.logBytes()
-                                / Math.clamp(storeBytes, ABSENT_BYTES_MIN, ABSENT_BYTES_MAX),
-                        (double) (synced - group.startIndex())
-                                / Math.max(entriesMax, STEP_ENTRIES));
-        boolean waits = !isDiskFull && fullness < REACHABLE_FACTOR;
+        long logBytes = directory.logBytes();
+        long absentBytesMax = Math.clamp(storeBytes, ABSENT_BYTES_MIN, ABSENT_BYTES_MAX);
+        double heapShare = heapShare(synced - group.startIndex());
+        boolean waits =
+                !isDiskFull
+                        && heapShare < 1
+                        && logBytes < Math.max(REACHABLE_FACTOR * absentBytesMax, 2 * storeBytes);
+        boolean waitsForAbsent = heapShare < 0.5 && logBytes < absentBytesMax;
         var _ =
                 group.purge(
                         waits
-                                ? Math.min(synced, neededAfter(group.startIndex(), fullness < 1))
+                                ? Math.min(synced, neededAfter(group.startIndex(), waitsForAbsent))
                                 : synced);
+    }
+
+    /** Returns the share of its heap that the log takes. It may use what the others leave. */
+    private double heapShare(long entries) {
+        Report own = view.reports().last(view.id());
+        List<Report.Copy> copies = own == null ? List.of() : own.copies();
+        long others = 0;
+        for (Report.Copy copy : copies) {
+            if (own != null && copy.isRunning() && copy.shard() != replica.shard()) {
+                others += copy.applied() - own.indexMin(copy.shard());
+            }
+        }
+        double entriesMax = (double) memoryBytes / HEAP_BYTES_PER_ENTRY;
+        return Math.min(
+                (entries + others) / entriesMax,
+                entries / Math.max(entriesMax / Math.max(1, copies.size()), 2.0 * STEP_ENTRIES));
     }
 
     /** Returns the lowest index after which another replica needs the log, and can still use it. */
@@ -98,7 +118,7 @@ final class LogRetention {
         others.remove(view.id());
         long index = Long.MAX_VALUE;
         for (String id : others) {
-            boolean isReachable = view.reports().isReachable(id);
+            boolean isReachable = view.reports().isHeard(id);
             Report report = view.reports().last(id);
             Report.Copy copy = report == null ? null : report.copy(replica.shard());
             long applied = copy == null || copy.applied() < 0 ? start - 1 : copy.applied();
@@ -108,11 +128,5 @@ final class LogRetention {
             }
         }
         return index;
-    }
-
-    private long replicaCount() {
-        return view.placement().replicas().stream()
-                .filter(assigned -> assigned.contains(view.id()))
-                .count();
     }
 }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class ReplicaStore implements AutoCloseable {
 
     private final LogKV store;
     private final Bucket state;
+    private final UUID opening = UUID.randomUUID();
 
     /** The store's expiry clock: the last time that is durably applied. */
     private final AtomicLong expiryMillis;
@@ -164,6 +166,11 @@ public final class ReplicaStore implements AutoCloseable {
 
     public LogKV store() {
         return store;
+    }
+
+    /** Returns an id that is new at each open. Under one id, a file's name is never used again. */
+    UUID opening() {
+        return opening;
     }
 
     /** Returns the applied state. All of its changes are visible in the store. */

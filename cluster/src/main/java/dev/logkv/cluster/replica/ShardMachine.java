@@ -56,6 +56,9 @@ final class ShardMachine implements StateMachine {
     /** The basis of the next round if only successfully reported rounds have intervened. */
     private volatile Entry.@Nullable Basis expected;
 
+    /** Whether this replica has appended a proposal since it last applied an entry. */
+    private volatile boolean awaitsEntry;
+
     ShardMachine(ReplicaStore store, NodeClock clock, ReplicaListener listener) {
         this.store = store;
         this.clock = clock;
@@ -115,6 +118,10 @@ final class ShardMachine implements StateMachine {
         }
     }
 
+    boolean awaitsEntry() {
+        return awaitsEntry;
+    }
+
     /** Returns the size of all entries that were applied since the start. */
     long appliedBytes() {
         return appliedBytes.get();
@@ -132,6 +139,7 @@ final class ShardMachine implements StateMachine {
 
     @Override
     public void appending(long call) {
+        awaitsEntry = true;
         Proposal pending = proposal;
         if (pending != null && pending.call == call) {
             pending.isAppended = true;
@@ -145,6 +153,7 @@ final class ShardMachine implements StateMachine {
 
     @Override
     public void afterApply(LogEntry entry, long call, boolean isAccepted) {
+        awaitsEntry = false;
         appliedBytes.addAndGet(entry.bytes());
         Proposal pending = proposal;
         if (pending != null && pending.call == call && isAccepted) {

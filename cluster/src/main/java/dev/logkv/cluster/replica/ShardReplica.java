@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.placement.Clocks;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.RaftDirectory;
@@ -89,14 +90,16 @@ public final class ShardReplica implements Replica {
     @Override
     public @Nullable Lead beginRound(long nodeMillis) {
         Applied applied = store.applied();
-        basis = serves(nodeMillis) ? new Entry.Basis(group.term(), applied.accepted()) : null;
-        if (basis == null) {
+        Clocks.Time time = servedTime(nodeMillis);
+        basis = null;
+        if (time == null) {
             return null;
         }
+        basis = new Entry.Basis(group.term(), applied.accepted());
         if (!machine.begin(basis)) {
             epoch++;
         }
-        millis = Math.max(nodeMillis, applied.millis());
+        millis = Math.max(time.millis(), applied.millis());
         return new Lead(epoch, millis);
     }
 
@@ -114,7 +117,7 @@ public final class ShardReplica implements Replica {
     }
 
     /** Gives up on a round that has been in flight for too long. */
-    public void checkTimeout() {
+    void checkTimeout() {
         machine.checkTimeout();
     }
 
@@ -137,9 +140,16 @@ public final class ShardReplica implements Replica {
         return group.leads();
     }
 
-    /** Returns whether it leads and may run rounds, at a reading of the node's clock. */
-    boolean serves(long nodeMillis) {
-        return !isSuspended && leads() && view.clocks().agrees(nodeMillis, group.hasOneVoter());
+    /** Returns the time at a reading of the node's clock, or null unless it may run rounds. */
+    Clocks.@Nullable Time servedTime(long nodeMillis) {
+        return !isSuspended && leads()
+                ? view.clocks().time(nodeMillis, appliedMillis(), group.hasOneVoter())
+                : null;
+    }
+
+    /** Returns whether it was elected, and waits for an entry to be applied. */
+    boolean isWaitingLeader() {
+        return group.isElected() && (!leads() || machine.awaitsEntry());
     }
 
     /** Sets whether no round may begin, because the leadership is about to move. */

@@ -4,6 +4,7 @@ import dev.logkv.Options;
 import dev.logkv.cluster.raft.Peers;
 import dev.logkv.cluster.raft.RaftHost;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
@@ -19,4 +20,5 @@ public record ShardResources(
         Peers peers,
         Function<Path, Options.Builder> storeOptions,
         long memoryBytes,
-        Semaphore fetches) {}
+        Semaphore fetches,
+        Duration electionTimeout) {}

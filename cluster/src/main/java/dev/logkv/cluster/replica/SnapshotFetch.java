@@ -13,24 +13,41 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** Copies one checkpoint from another node, a chunk at a time. Any thread may read its progress. */
+/**
+ * Copies a checkpoint from another node, a chunk at a time. Any thread may read its progress.
+ *
+ * <p>It can be run again, after a failure or to get a newer checkpoint. It then keeps the immutable
+ * files that it has, so each pass is shorter, and a copy of any size ends.
+ */
 final class SnapshotFetch {
     private record RemoteFile(String name, long bytes) {}
 
     private final Peers peers;
+    private final Placement.Member member;
     private final String source;
     private final BooleanSupplier isCancelled;
     private volatile long index = -1;
     private volatile long totalBytes;
     private final AtomicLong receivedBytes = new AtomicLong();
 
+    /** The complete files in the target that never change while the source's store stays open. */
+    private final Set<RemoteFile> kept = new HashSet<>();
+
+    private @Nullable UUID opening;
+    private boolean hasAdvanced;
+    private boolean isVerified;
+
     SnapshotFetch(Peers peers, Placement.Member source, BooleanSupplier isCancelled) {
         this.peers = peers;
+        member = source;
         this.source = source.address().forNodes();
         this.isCancelled = isCancelled;
     }
@@ -43,6 +60,8 @@ final class SnapshotFetch {
      * @param indexMin the lowest applied index that is useful
      */
     void run(int shard, boolean isCleared, long indexMin, Path target) throws IOException {
+        index = -1;
+        hasAdvanced = false;
         Decoder manifest =
                 peers.network()
                         .call(
@@ -60,10 +79,13 @@ final class SnapshotFetch {
             List<RemoteFile> files =
                     manifest.getAll(() -> new RemoteFile(manifest.getString(), manifest.getLong()));
             totalBytes = files.stream().mapToLong(RemoteFile::bytes).sum();
-            DurableFiles.createDirectories(target);
+            keepOnly(files, manifest.hasMore() ? manifest.getUuid() : UUID.randomUUID(), target);
             checkSpace(target);
             for (int i = 0; i < files.size(); i++) {
-                copy(session, i, files.get(i), target);
+                if (!kept.contains(files.get(i))) {
+                    copy(session, i, files.get(i), target);
+                    hasAdvanced |= isImmutable(files.get(i), files) && kept.add(files.get(i));
+                }
             }
             DurableFiles.sync(target);
         } finally {
@@ -74,11 +96,19 @@ final class SnapshotFetch {
                                     PeerNetwork.Method.CLOSE_SNAPSHOT,
                                     peers.request().putUuid(session));
         }
-        Verification verification = LogKV.verify(target, (_, _) -> checkCancelled());
-        if (!verification.isSound()) {
-            throw new RetryException(
-                    "the snapshot is corrupt: " + verification.problems().getFirst().message());
+        // The time to verify all again could make the next pass as late as this one.
+        if (!isVerified) {
+            verify(target);
         }
+    }
+
+    Placement.Member source() {
+        return member;
+    }
+
+    /** Returns whether the last pass has copied files that the next one can keep. */
+    boolean hasAdvanced() {
+        return hasAdvanced;
     }
 
     /** Returns a lower bound of the snapshot's applied index, or -1 before it is known. */
@@ -94,9 +124,53 @@ final class SnapshotFetch {
         return receivedBytes.get();
     }
 
+    private void verify(Path target) {
+        Verification verification = LogKV.verify(target, (_, _) -> checkCancelled());
+        if (!verification.isSound()) {
+            kept.clear();
+            hasAdvanced = false;
+            throw new RetryException(
+                    "the snapshot is corrupt: " + verification.problems().getFirst().message());
+        }
+        isVerified = true;
+    }
+
+    /** Deletes what the target has, except for the files that are part of the new checkpoint. */
+    private void keepOnly(List<RemoteFile> files, UUID sourceOpening, Path target)
+            throws IOException {
+        kept.retainAll(sourceOpening.equals(opening) ? Set.copyOf(files) : Set.of());
+        opening = sourceOpening;
+        isVerified &= !kept.isEmpty();
+        receivedBytes.set(kept.stream().mapToLong(RemoteFile::bytes).sum());
+        DurableFiles.createDirectories(target);
+        try (var present = Files.newDirectoryStream(target)) {
+            for (Path path : present) {
+                if (!kept.contains(
+                        new RemoteFile(String.valueOf(path.getFileName()), Files.size(path)))) {
+                    DurableFiles.deleteRecursively(path);
+                }
+            }
+        }
+    }
+
+    /** Tables and value segments are, and all log segments but the last. */
+    private static boolean isImmutable(RemoteFile file, List<RemoteFile> files) {
+        String name = file.name();
+        return name.endsWith(".table")
+                || name.endsWith(".values")
+                || (name.endsWith(".log")
+                        && files.stream()
+                                .map(RemoteFile::name)
+                                .anyMatch(
+                                        other ->
+                                                other.endsWith(".log")
+                                                        && other.compareTo(name) > 0));
+    }
+
     /** The node's other replicas would stop if the snapshot filled the disk. */
     private void checkSpace(Path target) throws IOException {
-        if (Files.getFileStore(target).getUsableSpace() < totalBytes + ShardReplica.RESERVE_BYTES) {
+        if (Files.getFileStore(target).getUsableSpace()
+                < totalBytes - receivedBytes() + ShardReplica.RESERVE_BYTES) {
             throw new RetryException("this node's disk has no room for it");
         }
     }

@@ -104,7 +104,8 @@ public final class SnapshotSource {
                             files,
                             file ->
                                     reply.putString(directory.relativize(file).toString())
-                                            .putLong(file.toFile().length()));
+                                            .putLong(file.toFile().length()))
+                    .putUuid(replica.replicaStore().opening());
         }
     }
 

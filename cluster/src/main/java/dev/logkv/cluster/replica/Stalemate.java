@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the two states in which Ratis elects no leader although a majority runs. Both follow a
- * change of the voters, and would last until the lost leader returned. Not thread-safe.
+ * Ends the states in which Ratis elects no leader although a majority runs. They follow a change of
+ * the voters or a founding, and would last until the lost leader returned. Not thread-safe.
  *
  * <p>In the first, a replica is a voter but waits for a heartbeat before it votes; it is given one.
  * In the second, it refuses the only eligible candidate, of whose admission it has not heard. Only
  * a leader could send it that entry, so it takes a snapshot from another replica instead, which
- * carries the configuration.
+ * carries the configuration. So does a founding voter whose log is still empty, since a candidate
+ * with committed entries ignores its vote.
  */
 final class Stalemate {
     /** Longer than an ordinary election. */
@@ -56,7 +57,8 @@ final class Stalemate {
                     || !copy.configuration().voters().containsAll(List.of(id, view.id()))) {
                 continue;
             }
-            if (own.voters().contains(id)) {
+            if (own.voters().contains(id)
+                    && (copy.applied() < 0 || replica.replicaStore().applied().index() >= 0)) {
                 startVoting(id);
             } else if (copy.applied() > replica.replicaStore().applied().index()) {
                 return true;

@@ -31,10 +31,8 @@ final class Voters {
         if (configuration.isStable()) {
             for (String id : assigned) {
                 Placement.Member member = placement.member(id);
-                Report.Copy copy = view.reports().copy(id, leader.shard());
                 if (member != null
-                        && copy != null
-                        && copy.isRunning()
+                        && runs(view, leader.shard(), id)
                         && !configuration.voters().contains(id)) {
                     return change(view, leader, Voter.of(id, member.address()), true);
                 }
@@ -78,7 +76,8 @@ final class Voters {
             next.add(changed);
         }
         // Otherwise the change could not commit, and nor could any write after it.
-        long reachable = next.stream().filter(each -> runs(view, leader.shard(), each)).count();
+        long reachable =
+                next.stream().filter(each -> runs(view, leader.shard(), each.id())).count();
         if (2 * reachable <= next.size()) {
             return CompletableFuture.completedFuture(false);
         }
@@ -100,8 +99,8 @@ final class Voters {
                         });
     }
 
-    private static boolean runs(ClusterView view, int shard, Voter voter) {
-        Report.Copy copy = view.reports().copy(voter.id(), shard);
-        return copy != null && copy.isRunning();
+    private static boolean runs(ClusterView view, int shard, String id) {
+        Report.Copy copy = view.reports().copy(id, shard);
+        return copy != null && copy.isRunning() && view.reports().works(id);
     }
 }

@@ -13,6 +13,7 @@ import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Planner;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.replica.Applied;
 import dev.logkv.cluster.replica.Entry;
@@ -123,8 +124,9 @@ class FormatTest {
                                         .expiry())
                         .isEqualTo(DEADLINE);
             }
+            TestNode.await(() -> node.view().placement().format() == 2);
             assertThat(ReplicaStore.placement(node.replica(0).store()).settings())
-                    .isEqualTo(Map.of("notify-keyspace-events", "KEA"));
+                    .isEqualTo(Map.of("notify-keyspace-events", "KEA", "format", "2"));
         }
     }
 
@@ -194,6 +196,48 @@ class FormatTest {
                 0000000000000004 01 00000001 00000001 61 00000001 00000001 62 0000000000000005
                 0000000000000006 0000000000000007
                 """);
+    }
+
+    @Test
+    void additions_ofFormat2_haveTheirBytes() {
+        var details = new Report.Details("z", true, 3, List.of("b"), List.of(4), Map.of(5, 6L));
+        var plain = new Report("a", 8, 9, 2, 10, 11, 12, true, List.of());
+        assertRecord(
+                details,
+                each -> each.writeTo(new Encoder()).toBytes(),
+                bytes -> plain.withDetailsFrom(new Decoder(bytes, "a report")).details(),
+                """
+                01 00000001 7a 01 0000000000000003 00000001 00000001 62 00000001 00000004
+                00000001 00000005 0000000000000006
+                """);
+        assertThat(plain.withDetailsFrom(new Decoder(hex("01"), "an old report"))).isEqualTo(plain);
+        assertRecord(
+                new Hello(
+                        "a", Hello.State.MEMBER, "c", "z", "i", new Charter(PLACEMENT, List.of())),
+                hello -> hello.writeTo(new Encoder()).toBytes(),
+                bytes -> Hello.readFrom(new Decoder(bytes, "a reply")),
+                "01 00000001 61 02 00000001 63 00000001 7a 00000001 69 00000076 01"
+                        + NESTED_PLACEMENT_HEX
+                        + "0000001e 01 01 0000000000000000 ffffffffffffffff 0000000000000000 00000000");
+
+        var planner =
+                new Planner(
+                        Placement.ofFounder(new Identity(CLUSTER, "a", ADDRESS), 1, Map.of()),
+                        _ -> true);
+        planner.setZone("a", "z");
+        planner.preferLeader(0, "a");
+        assertThat(planner.result().settings())
+                .isEqualTo(Map.of("format", "2", "zone of a", "z", "prefers leader", "yes"));
+    }
+
+    @Test
+    void candidate_ofFormat2_hasItsBytes() throws IOException {
+        try (var files = new NodeDirectory(directory)) {
+            files.becomeCandidate("a");
+        }
+
+        assertThat(DurableFiles.read(directory.resolve("node", "candidate")))
+                .isEqualTo(hex("01 00000001 61"));
     }
 
     @Test

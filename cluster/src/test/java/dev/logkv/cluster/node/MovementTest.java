@@ -3,8 +3,11 @@ package dev.logkv.cluster.node;
 import static dev.logkv.cluster.node.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,43 @@ class MovementTest {
             cluster.grow(1);
 
             assertThat(cluster.nodes.getLast().get(0, "key")).isEqualTo(bytes(value));
+        }
+    }
+
+    @Test
+    void maintain_memberStaysSilent_givesItsReplicasToASpareUntilItIsRemoved() {
+        try (var cluster = new TestCluster(root, 1).grow(2)) {
+            TestNode lost = cluster.put(0, "key", "v");
+            TestNode judge = cluster.followers(0).getFirst();
+            judge.close();
+            judge.policy =
+                    new NodeSettings.Policy("rack", Duration.ofMillis(600), Duration.ofSeconds(1));
+            judge.restart();
+            TestNode spare = cluster.grow(1).nodes.getLast();
+            spare.cluster().moveLeader(0, judge.id()).join();
+            cluster.await(() -> cluster.leader(0) == judge);
+            String lostId = lost.id();
+
+            lost.close();
+            cluster.await(() -> spare.shard(0) != null);
+            cluster.awaitSettled();
+
+            assertThat(spare.get(0, "key")).isEqualTo(bytes("v"));
+            assertThat(judge.shard(0).configuration().voters()).hasSize(3).doesNotContain(lostId);
+            Topology topology = spare.cluster().topology();
+            assertThat(topology.member(lostId).isLeaving()).isFalse();
+            assertThat(topology.member(judge.id()).zone()).isEqualTo("rack");
+
+            judge.cluster().remove(lostId).join();
+            cluster.await(
+                    () ->
+                            cluster.running().stream()
+                                    .allMatch(
+                                            node ->
+                                                    node.view().placement().member(lostId)
+                                                            == null));
+            assertThat(lost.restart().ended.join()).isEqualTo("removed");
+            assertThat(lost.replica(0)).isNull();
         }
     }
 

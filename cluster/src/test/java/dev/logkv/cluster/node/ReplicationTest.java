@@ -265,12 +265,13 @@ class ReplicationTest {
     }
 
     @Test
-    void beginRound_clockFarFromTheMajority_isRefusedAndAnotherNodeLeads() {
+    void beginRound_clockFarFromTheMajority_usesTheirTimeUntilAnotherNodeLeads() {
         TestNode leader = cluster.leader(0);
 
         leader.clockOffsetMillis.set(Duration.ofDays(1).toMillis());
 
-        assertThat(leader.replica(0).beginRound(leader.millis())).isNull();
+        cluster.put(0, "late", "v");
+        cluster.await(() -> cluster.leader(0) != leader);
         TestNode successor = cluster.leader(0);
         assertThat(successor.replica(0).appliedMillis()).isLessThanOrEqualTo(successor.millis());
         leader.clockOffsetMillis.set(0);

@@ -1,6 +1,7 @@
 package dev.logkv.cluster.node;
 
 import dev.logkv.Bucket;
+import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.placement.ClusterView;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +62,9 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
 
     public NodeSettings.@Nullable Credentials credentials;
     private final Map<Integer, Replica> replicas = new ConcurrentHashMap<>();
-    private @Nullable Cluster cluster;
+    NodeSettings.Policy policy = NodeSettings.Policy.DEFAULT;
+    Consumer<LogKV> preparer = _ -> {};
+    private volatile @Nullable Cluster cluster;
 
     /** What {@link #skip} has added to both clocks. The nodes of a cluster share it. */
     private volatile AtomicLong skippedMillis = new AtomicLong();
@@ -106,7 +110,9 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
                 _ -> Options.builder().segmentBytes(1 << 20),
                 32 << 20,
                 () -> Instant.ofEpochMilli(millis()),
-                _ -> {});
+                preparer,
+                address.raftPort(),
+                policy);
     }
 
     TestNode join(TestNode member) {
@@ -150,7 +156,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
     /** Assigns the shards to a member named "other" too, which never runs. */
     public void assignOther() {
         var planner = new Planner(view().placement(), _ -> true);
-        planner.join("other", new TestNode(directory).address);
+        planner.join("other", new TestNode(directory).address, "");
         cluster().adopt(planner.result());
     }
 
@@ -168,7 +174,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(skippedMillis.get());
     }
 
-    long millis() {
+    public long millis() {
         return System.currentTimeMillis() + skippedMillis.get() + clockOffsetMillis.get();
     }
 

@@ -19,53 +19,68 @@ class ClocksTest {
             new Clocks(new NodeClock(InstantSource.fixed(Instant.ofEpochMilli(NOW)), nanos::get));
 
     @Test
-    void agrees_ownClockJumps_isFalseBeforeTheNextReport() {
+    void time_ownClockJumps_isThatOfTheOthersBeforeTheNextReport() {
         clocks.add("a", NOW + 500, 0);
         clocks.add("b", NOW - 500, 0);
         nanos.set(TimeUnit.MINUTES.toNanos(1));
 
-        assertThat(clocks.agrees(NOW + 60_000, false)).isTrue();
-        assertThat(clocks.agrees(NOW + HOUR, false)).isFalse();
-        assertThat(clocks.agrees(NOW - HOUR, false)).isFalse();
+        assertThat(time(NOW + 60_000)).isEqualTo(new Clocks.Time(NOW + 60_000, true, true));
+        assertThat(time(NOW + HOUR)).isEqualTo(new Clocks.Time(NOW + 59_500, true, false));
+        assertThat(time(NOW - HOUR)).isEqualTo(new Clocks.Time(NOW + 59_500, true, false));
     }
 
     @Test
-    void agrees_replyWasSlow_allowsOnlyForThatDelay() {
+    void time_replyWasSlow_allowsOnlyForThatDelay() {
         nanos.set(TimeUnit.SECONDS.toNanos(4));
         clocks.add("a", NOW - 4_000, 0);
         clocks.add("b", NOW - HOUR, 0);
 
         assertThat(clocks.offsetMillis("a")).isZero();
         assertThat(clocks.offsetMillis("b")).isEqualTo(4_000 - HOUR);
-        assertThat(clocks.agrees(NOW, false)).isTrue();
+        assertThat(time(NOW).isOwn()).isTrue();
     }
 
     @Test
-    void agrees_mostClocksJump_followsThem() {
+    void time_mostClocksJump_followsThem() {
         clocks.add("a", NOW + HOUR, 0);
         clocks.add("b", NOW, 0);
 
-        assertThat(clocks.agrees(NOW + HOUR, false)).isTrue();
+        assertThat(time(NOW + HOUR)).isEqualTo(new Clocks.Time(NOW + HOUR, true, true));
     }
 
     @Test
-    void agrees_tie_trustsTheClockThatHasNotJumped() {
-        clocks.add("a", NOW + HOUR, 0);
+    void time_tieAfterAnAgreement_continuesTheAgreedTime() {
+        clocks.add("a", NOW, 0);
+        time(NOW);
+        clocks.add("a", NOW - HOUR, 0);
 
-        assertThat(clocks.agrees(NOW, false)).isTrue();
-        assertThat(clocks.agrees(NOW - HOUR, false)).isFalse();
+        assertThat(time(NOW)).isEqualTo(new Clocks.Time(NOW, false, true));
+        assertThat(time(NOW + HOUR)).isEqualTo(new Clocks.Time(NOW, false, false));
     }
 
     @Test
-    void agrees_noOtherClock_needsAnEarlierAgreementUnlessAlone() {
-        assertThat(clocks.agrees(NOW + HOUR, true)).isTrue();
-        assertThat(clocks.agrees(NOW, false)).isFalse();
+    void time_tieSinceTheStart_isTheEarliestThatHasNotPassed() {
+        clocks.add("a", NOW - HOUR, 0);
+
+        assertThat(time(NOW)).isEqualTo(new Clocks.Time(NOW - HOUR, false, false));
+        assertThat(clocks.time(NOW, NOW - 5_000, false))
+                .isEqualTo(new Clocks.Time(NOW, false, false));
+        assertThat(clocks.time(NOW, NOW + HOUR, false).millis()).isEqualTo(NOW - HOUR);
+    }
+
+    @Test
+    void time_noOtherClock_needsAnEarlierAgreementUnlessAlone() {
+        assertThat(clocks.time(NOW + HOUR, 0, true).millis()).isEqualTo(NOW + HOUR);
+        assertThat(time(NOW)).isNull();
 
         clocks.add("a", NOW, 0);
-        clocks.agrees(NOW, false);
+        time(NOW);
         clocks.retain(_ -> false);
 
-        assertThat(clocks.agrees(NOW, false)).isTrue();
-        assertThat(clocks.agrees(NOW + HOUR, false)).isFalse();
+        assertThat(time(NOW + HOUR).millis()).isEqualTo(NOW);
+    }
+
+    private Clocks.Time time(long millis) {
+        return clocks.time(millis, Long.MIN_VALUE / 2, false);
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.cluster.base.Identity;
-import dev.logkv.cluster.base.RetryException;
 import dev.logkv.server.spi.NodeAddress;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -34,7 +34,7 @@ class PlannerTest {
         grow(6, 3);
         List<List<String>> before = placement.replicas();
 
-        apply(planner -> planner.join("n3", address(3)));
+        apply(planner -> planner.join("n3", address(3), ""));
 
         assertThat(placement.replicas()).isEqualTo(before);
     }
@@ -42,13 +42,13 @@ class PlannerTest {
     @Test
     void join_atAMembersAddress_replacesItOnlyIfItIsDown() {
         grow(2, 3);
-        assertThatThrownBy(() -> apply(planner -> planner.join("new", address(1))))
-                .isInstanceOf(RetryException.class);
+        assertThatThrownBy(() -> apply(planner -> planner.join("new", address(1), "")))
+                .hasMessageContaining("is running");
 
         down.add("n1");
-        apply(planner -> planner.join("new", address(1)));
+        apply(planner -> planner.join("new", address(1), ""));
 
-        assertThat(placement.member("n1")).isNull();
+        assertThat(placement.member("n1").isLeaving()).isTrue();
         assertThat(placement.replicas())
                 .allMatch(assigned -> Set.copyOf(assigned).equals(Set.of("n0", "n2", "new")));
     }
@@ -58,7 +58,7 @@ class PlannerTest {
         grow(1, 2);
         long version = placement.version();
 
-        apply(planner -> planner.join("n1", address(1)));
+        apply(planner -> planner.join("n1", address(1), ""));
 
         assertThat(placement.version()).isEqualTo(version);
     }
@@ -121,11 +121,124 @@ class PlannerTest {
                 .hasMessageContaining("no majority");
     }
 
+    @Test
+    void change_shardWithoutAMajority_keepsItsMembers() {
+        grow(1, 5);
+        down.addAll(List.of("n1", "n2"));
+
+        assertThatThrownBy(() -> apply(planner -> planner.join("new", address(1), "")))
+                .hasMessageContaining("may need the vote of host1");
+        assertThatThrownBy(() -> apply(planner -> planner.remove("n2")))
+                .hasMessageContaining("may need the vote of host2");
+        assertThat(new Planner(placement, id -> !down.contains(id)).repair(down::contains))
+                .isNull();
+    }
+
+    @Test
+    void cancelRemoval_successorDoesNotVoteYet_restoresOnlyThoseReplicas() {
+        grow(2, 4);
+        apply(planner -> planner.remove("n1"));
+        List<List<String>> voters = List.of(List.of("n0", "n1", "n2"), List.of("n0", "n2", "n3"));
+
+        var planner = new Planner(placement, _ -> true, voters::get);
+        planner.cancelRemoval("n1");
+
+        assertThat(planner.result().member("n1").isLeaving()).isFalse();
+        assertThat(planner.result().replicas())
+                .map(Set::copyOf)
+                .isEqualTo(voters.stream().map(Set::copyOf).toList());
+    }
+
+    @Test
+    void cancelRemoval_replacedMemberIsBack_displacesItsSuccessor() {
+        grow(1, 3);
+        down.add("n1");
+        apply(planner -> planner.join("new", address(1), ""));
+        down.clear();
+        down.add("new");
+
+        apply(planner -> planner.cancelRemoval("n1"));
+
+        assertThat(placement.replicas().getFirst()).containsExactlyInAnyOrder("n0", "n1", "n2");
+        assertThat(placement.member("new").isLeaving()).isTrue();
+    }
+
+    @Test
+    void repair_lostMember_needsASpareAndNoCopyInProgress() {
+        grow(2, 3);
+        down.add("n1");
+        assertThat(new Planner(placement, id -> !down.contains(id)).repair(down::contains))
+                .isNull();
+        apply(planner -> planner.join("n3", address(3), ""));
+        assertThat(
+                        new Planner(placement, id -> !down.contains(id), _ -> List.of("n0"))
+                                .repair(down::contains))
+                .isNull();
+
+        apply(planner -> planner.repair(down::contains));
+
+        assertThat(placement.replicas()).map(Set::copyOf).containsOnly(Set.of("n0", "n2", "n3"));
+        assertThat(placement.member("n1").isLeaving()).isFalse();
+    }
+
+    @Test
+    void zones_ofAnyLayout_areKeptApartByRebalancingAndRemoval() {
+        var random = new Random(1);
+        for (int round = 0; round < 40; round++) {
+            int nodes = 4 + random.nextInt(6);
+            grow(1 + random.nextInt(9), nodes);
+            for (int i = 0; i < nodes; i++) {
+                String id = "n" + i;
+                String zone = "z" + random.nextInt(4);
+                apply(planner -> planner.setZone(id, zone));
+            }
+            for (long version = 0; version != placement.version(); apply(Planner::rebalance)) {
+                version = placement.version();
+            }
+            assertZonesApart();
+
+            String removed = "n" + random.nextInt(nodes);
+            apply(planner -> planner.remove(removed));
+            apply(planner -> planner.forget(removed));
+            assertZonesApart();
+            assertThat(placement.zone(removed)).isEmpty();
+        }
+    }
+
+    @Test
+    void preferLeader_onlyShard_givesItAPreferredLeader() {
+        grow(1, 4);
+        assertThat(placement.preferredLeader(0)).isNull();
+        assertThatThrownBy(() -> apply(planner -> planner.preferLeader(0, "n3")))
+                .hasMessageContaining("no running replica");
+        assertThatThrownBy(() -> apply(planner -> planner.preferLeader(1, "n2")))
+                .hasMessageContaining("no shard 1");
+
+        apply(planner -> planner.preferLeader(0, "n2"));
+
+        assertThat(placement.preferredLeader(0)).isEqualTo("n2");
+    }
+
+    private void assertZonesApart() {
+        long zones =
+                placement.members().stream()
+                        .map(member -> placement.zone(member.id()))
+                        .distinct()
+                        .count();
+        assertThat(placement.replicas())
+                .as("%s", placement)
+                .allMatch(
+                        assigned ->
+                                assigned.stream().map(placement::zone).distinct().count()
+                                        == Math.min(3, zones));
+    }
+
     private void grow(int shards, int nodes) {
         placement =
                 Placement.ofFounder(
                         new Identity(new UUID(1, 2), "n0", address(0)), shards, Map.of());
-        IntStream.range(1, nodes).forEach(i -> apply(planner -> planner.join("n" + i, address(i))));
+        IntStream.range(1, nodes)
+                .forEach(i -> apply(planner -> planner.join("n" + i, address(i), "")));
     }
 
     private void apply(Consumer<Planner> change) {

@@ -39,4 +39,8 @@ public final class RaftLogs {
         new DataOutputStream(out).writeInt((int) crc.getValue());
         return out.toByteArray();
     }
+
+    public static long electionTimeoutMillis(RaftGroup group) {
+        return group.division().properties().minRpcTimeoutMs();
+    }
 }

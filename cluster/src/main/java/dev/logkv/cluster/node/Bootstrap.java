@@ -1,0 +1,224 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Planner;
+import dev.logkv.cluster.raft.PeerNetwork;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes an empty node a member of its peers' cluster, which it founds with them if there is none.
+ *
+ * <p>Only the first peer founds, and only after two rounds in a row in which all peers have
+ * answered as empty, with the same ids and the same intent. A node stops answering as empty
+ * <i>before</i> it asks to become a member, and an id that has been a member's is never empty
+ * again. Between those rounds there was thus an instant at which no peer had a cluster or was about
+ * to get one.
+ *
+ * <p>The founder writes a {@link Charter} that names the peers by their ids, and each starts from
+ * it. A node keeps its id through restarts, so only the loss of a disk costs the new cluster a
+ * vote. A node that the charter does not name joins like any other.
+ */
+final class Bootstrap {
+    /** How often the peers are asked, in pauses of {@link RetryException#pause}. */
+    private static final int PAUSES = 2;
+
+    private final NodeDirectory directory;
+    private final NodeSettings node;
+    private final NodeSettings.Bootstrap given;
+    private final PeerNetwork network;
+    private final String id;
+    private final Problems problems;
+    private final String intent;
+
+    Bootstrap(
+            NodeDirectory directory,
+            NodeSettings node,
+            NodeSettings.Bootstrap given,
+            PeerNetwork network,
+            String id,
+            NodeClock clock) {
+        this.directory = directory;
+        this.node = node;
+        this.given = given;
+        this.network = network;
+        this.id = id;
+        problems = new Problems(clock);
+        intent =
+                given.peers().stream()
+                                .map(peer -> peer.forClients() + "@" + peer.raftPort())
+                                .toList()
+                        + " with --shards "
+                        + given.shards();
+    }
+
+    /** Returns when the node is a member. Only an interrupt ends the wait. */
+    Identity run() throws IOException {
+        directory.becomeCandidate(id);
+        announce(Hello.State.EMPTY);
+        Map<NodeAddress, Hello> last = Map.of();
+        while (!Thread.currentThread().isInterrupted()) {
+            var silences = new ArrayList<String>();
+            Map<NodeAddress, Hello> answers = askAll(silences);
+            try {
+                Identity identity = step(answers, answers.equals(last), silences);
+                if (identity != null) {
+                    return identity;
+                }
+            } catch (RetryException e) {
+                problems.warn("waiting for the cluster: " + e.getMessage());
+            }
+            announce(Hello.State.EMPTY);
+            last = answers;
+            for (int i = 0; i < PAUSES; i++) {
+                RetryException.pause();
+            }
+        }
+        throw new IllegalStateException("interrupted while waiting for the cluster's peers");
+    }
+
+    private Map<NodeAddress, Hello> askAll(List<String> silences) {
+        var asked = new LinkedHashMap<NodeAddress, CompletableFuture<Hello>>();
+        given.peers().forEach(peer -> asked.put(peer, Hello.ask(network, peer.forNodes())));
+        var answers = new LinkedHashMap<NodeAddress, Hello>();
+        asked.forEach(
+                (peer, answer) -> {
+                    try {
+                        answers.put(peer, answer.join());
+                    } catch (CompletionException e) {
+                        silences.add(Problems.rootMessage(e));
+                    }
+                });
+        return answers;
+    }
+
+    private @Nullable Identity step(
+            Map<NodeAddress, Hello> answers, boolean isRepeated, List<String> silences)
+            throws IOException {
+        List<NodeAddress> own =
+                answers.keySet().stream()
+                        .filter(peer -> Objects.requireNonNull(answers.get(peer)).id().equals(id))
+                        .toList();
+        if (own.size() > 1) {
+            throw new IllegalStateException(
+                    "the peers name this node twice, as "
+                            + own.stream().map(NodeAddress::forClients).toList());
+        }
+        var members = new LinkedHashMap<>(answers);
+        members.values().removeIf(hello -> hello.state() != Hello.State.MEMBER);
+        if (!members.isEmpty()) {
+            return enter(members, own.isEmpty() ? fallback(silences) : own.getFirst());
+        }
+        if (!silences.isEmpty()) {
+            throw new RetryException(
+                    "no peer has one, and all must answer to found it: "
+                            + String.join("; ", silences));
+        }
+        answers.forEach(this::checkIntent);
+        boolean founds =
+                isRepeated
+                        && own.equals(List.of(given.peers().getFirst()))
+                        && answers.values().stream()
+                                .allMatch(hello -> hello.state() == Hello.State.EMPTY);
+        return founds ? found(answers) : null;
+    }
+
+    /** Returns the address of a node that has not found itself among the peers. */
+    private NodeAddress fallback(List<String> silences) {
+        NodeAddress address = given.fallback();
+        if (address != null && (given.isFallbackGiven() || silences.isEmpty())) {
+            return address;
+        }
+        String advice = "if this node is not among the peers, give it --advertise";
+        throw silences.isEmpty()
+                ? new RetryException("no peer's address leads to this node; " + advice)
+                : new RetryException(
+                        "this node may be one of the peers that do not answer ("
+                                + String.join("; ", silences)
+                                + "); "
+                                + advice);
+    }
+
+    private void checkIntent(NodeAddress peer, Hello hello) {
+        if (hello.state() == Hello.State.EMPTY && !hello.intent().equals(intent)) {
+            throw new RetryException(
+                    "%s would found it as %s, but this node as %s"
+                            .formatted(peer.forClients(), hello.intent(), intent));
+        }
+    }
+
+    private Identity found(Map<NodeAddress, Hello> peers) throws IOException {
+        if (peers.values().stream().map(Hello::id).distinct().count() < peers.size()) {
+            throw new RetryException("the peers name one node twice");
+        }
+        var founder = new Identity(UUID.randomUUID(), id, given.peers().getFirst());
+        var planner =
+                new Planner(Placement.ofFounder(founder, given.shards(), Map.of()), _ -> true);
+        peers.forEach((address, hello) -> planner.join(hello.id(), address, hello.zone()));
+        planner.setZone(id, node.policy().zone());
+        while (planner.rebalance() != null) {
+            // Nothing has to be copied yet.
+        }
+        Placement placement = planner.result().inNewestFormat();
+        return start(
+                Charter.draft(placement, node.preparer(), directory.node().resolve("draft")),
+                founder.address());
+    }
+
+    private Identity enter(Map<NodeAddress, Hello> members, NodeAddress own) throws IOException {
+        List<String> clusters =
+                members.values().stream()
+                        .map(Hello::cluster)
+                        .filter(cluster -> !cluster.isEmpty())
+                        .distinct()
+                        .toList();
+        if (clusters.size() > 1) {
+            throw new RetryException("the peers belong to different clusters, " + clusters);
+        }
+        announce(Hello.State.JOINING);
+        var refusals = new ArrayList<String>();
+        for (NodeAddress member : members.keySet()) {
+            try {
+                Charter charter = Hello.of(network, member.forNodes()).charter();
+                Placement.Member named = charter == null ? null : charter.placement().member(id);
+                if (charter != null && named != null) {
+                    return start(charter, named.address());
+                }
+                Placement placement =
+                        Administration.requestJoin(
+                                network, member.forNodes(), id, own, node.policy().zone());
+                return Founding.join(
+                        directory, new Identity(placement.cluster(), id, own), placement);
+            } catch (IllegalStateException e) {
+                refusals.add(e.getMessage());
+            }
+        }
+        throw new RetryException("cannot join it yet: " + refusals.getFirst());
+    }
+
+    private Identity start(Charter charter, NodeAddress own) throws IOException {
+        var identity = new Identity(charter.placement().cluster(), id, own);
+        directory.becomeCandidate(id); // deletes what an earlier attempt has left
+        directory.save(charter);
+        Founding.create(directory, node, identity, charter.placement(), charter::fill);
+        return identity;
+    }
+
+    private void announce(Hello.State state) {
+        new Hello(id, state, "", node.policy().zone(), intent, null).offer(network);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Report;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Writes and fsyncs a small file every second, on a thread of its own, so that a slow or hung disk
+ * is noticed also while the node is idle. The file tells {@code logkv backup} how current the
+ * replicas are. Format: docs/format/cluster.md. Thread-safe.
+ */
+final class DiskProbe implements AutoCloseable {
+    private static final long CLOSE_SECONDS_MAX = 5;
+
+    private final Path file;
+    private final ClusterView view;
+    private final NodeClock clock;
+    private final Problems problems;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("logkv-cluster-disk").daemon().factory());
+    private volatile long usableBytes;
+
+    DiskProbe(NodeDirectory directory, ClusterView view, NodeClock clock) {
+        this.view = view;
+        this.clock = clock;
+        file = directory.node().resolve("progress");
+        problems = new Problems(clock);
+        usableBytes = directory.node().toFile().getUsableSpace();
+    }
+
+    void start() {
+        var _ = thread.scheduleWithFixedDelay(this::probe, 0, 1, TimeUnit.SECONDS);
+    }
+
+    /** Returns the free space as of the last probe, without touching the disk. */
+    long usableBytes() {
+        return usableBytes;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            var _ = thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The file is overwritten in place, which also works on a full disk. */
+    private void probe() {
+        byte[] content = content().getBytes(StandardCharsets.US_ASCII);
+        view.fsyncs().begin();
+        try (var out =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            out.write(ByteBuffer.wrap(content));
+            out.truncate(content.length).force(false);
+        } catch (IOException e) {
+            problems.warn("cannot write " + file + ": " + Problems.rootMessage(e));
+        } finally {
+            usableBytes = file.resolveSibling(".").toFile().getUsableSpace();
+            view.fsyncs().end();
+        }
+    }
+
+    private String content() {
+        Report own = view.reports().last(view.id());
+        var text = new StringBuilder();
+        for (Report.Copy copy : own == null ? List.<Report.Copy>of() : own.copies()) {
+            OptionalLong behind = view.progress().behindMillis(view.id(), copy.shard());
+            long millis = behind.isPresent() ? clock.millis() - behind.getAsLong() : 0;
+            text.append(String.format(Locale.ROOT, "%3d %15d\n", copy.shard(), millis));
+        }
+        return text.append('\n').toString();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.logkv.cluster.raft;
+
+import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * Sets the range from which Ratis picks an election timeout. Safety never depends on it.
+ *
+ * <p>A group copies the range when it starts, and has no method to change it. Restarting the group
+ * would take many fsyncs just when they are slow, so the copy is changed by reflection.
+ */
+final class ElectionTimeout {
+    private ElectionTimeout() {}
+
+    /** Sets it for the groups that start later, and for those that await their first election. */
+    static void set(RaftProperties properties, long millis) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min(millis));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max(millis));
+    }
+
+    /** Sets it for a running group. */
+    static void set(DivisionProperties group, long millis) {
+        // Ratis reads both without a lock, and needs the minimum not to exceed the maximum.
+        boolean grows = millis > group.minRpcTimeoutMs();
+        write(group, grows ? "rpcTimeoutMax" : "rpcTimeoutMin", grows ? max(millis) : min(millis));
+        write(group, grows ? "rpcTimeoutMin" : "rpcTimeoutMax", grows ? min(millis) : max(millis));
+    }
+
+    private static void write(DivisionProperties group, String name, TimeDuration value) {
+        try {
+            Field field = group.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            field.set(group, value);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis is not supported", e);
+        }
+    }
+
+    private static TimeDuration min(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+
+    private static TimeDuration max(long millis) {
+        return min(millis * 5 / 3);
+    }
+}

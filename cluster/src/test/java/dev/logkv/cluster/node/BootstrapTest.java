@@ -1,0 +1,198 @@
+package dev.logkv.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.Identity;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Topology;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Starts, kills and wipes the nodes of a new cluster in seeded orders. A kill is an interrupt,
+ * which also aborts the file operation in progress.
+ */
+@Tag("slow")
+class BootstrapTest {
+    private static final int ORDERS = Integer.getInteger("logkv.cluster.bootstraps", 1);
+    private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
+    private static final int SHARDS = 2;
+    private static final int STEPS = 10;
+
+    /** About one round of asking the peers, so that steps fall into all phases of a founding. */
+    private static final Duration STEP_MAX = Duration.ofMillis(350);
+
+    @TempDir Path root;
+
+    private final Map<TestNode, Thread> starting = new HashMap<>();
+    private final Map<String, Integer> counts = new HashMap<>();
+    private List<TestNode> nodes = List.of();
+
+    @Test
+    void peers_startedKilledAndWipedInAnyOrder_formOneCluster() throws Exception {
+        nodes =
+                IntStream.range(0, 3)
+                        .mapToObj(i -> new TestNode(root.resolve("node" + i)))
+                        .toList();
+        for (TestNode node : nodes) {
+            // Like the server's, it writes something random.
+            node.preparer =
+                    store ->
+                            store.bucket(TestNode.BUCKET)
+                                    .put(TestNode.bytes("salt"), TestNode.bytes(Identity.newId()));
+        }
+        for (long seed = SEED; seed < SEED + ORDERS; seed++) {
+            System.out.println("seed " + seed);
+            try {
+                disturb(new Random(seed * 0x9E3779B97F4A7C15L));
+                nodes.forEach(this::start);
+                assertFormsOneCluster();
+            } finally {
+                for (TestNode node : nodes) {
+                    wipe(node);
+                }
+            }
+        }
+        System.out.println(counts);
+    }
+
+    private void disturb(Random random) throws Exception {
+        nodes.stream().filter(_ -> random.nextInt(4) > 0).forEach(this::start);
+        for (int step = 0; step < STEPS; step++) {
+            LockSupport.parkNanos(random.nextLong(STEP_MAX.toNanos()));
+            TestNode node = nodes.get(random.nextInt(nodes.size()));
+            int action = random.nextInt(8);
+            if (action < 2) {
+                kill(node);
+                boolean wipes = action == 0 && mayWipe(node);
+                counts.merge(
+                        (wipes ? "wiped " : "killed ")
+                                + (NodeDirectory.identity(node.directory) == null
+                                        ? "before"
+                                        : "after")
+                                + " it was a member",
+                        1,
+                        Integer::sum);
+                if (wipes) {
+                    wipe(node);
+                }
+            }
+            if (action > 0 || random.nextBoolean()) {
+                start(node);
+            }
+            assertThat(clusters()).hasSizeLessThan(2);
+        }
+    }
+
+    /** No cluster survives the loss of two disks that it counts on. One that is left waits. */
+    private boolean mayWipe(TestNode victim) {
+        List<TestNode> others = nodes.stream().filter(node -> node != victim).toList();
+        return others.stream()
+                        .noneMatch(
+                                node ->
+                                        has(node, "draft")
+                                                || has(node, "charter")
+                                                || has(node, "identity"))
+                || others.stream().allMatch(node -> has(node, "charter") && has(node, "identity"));
+    }
+
+    private static boolean has(TestNode node, String file) {
+        return Files.exists(node.directory.resolve("node", file));
+    }
+
+    private void assertFormsOneCluster() throws IOException {
+        TestNode.await(
+                () ->
+                        nodes.stream()
+                                .allMatch(
+                                        node ->
+                                                node.isRunning()
+                                                        && isHealthy(node.cluster().topology())));
+        assertThat(clusters()).hasSize(1);
+        for (int shard = 0; shard < SHARDS; shard++) {
+            int index = shard;
+            TestNode.await(
+                    () ->
+                            nodes.stream()
+                                    .anyMatch(
+                                            node ->
+                                                    node.tryCommit(
+                                                            index,
+                                                            TestNode.put(
+                                                                    "key",
+                                                                    TestNode.bytes("v"),
+                                                                    -1))));
+            TestNode.await(() -> nodes.stream().allMatch(node -> node.get(index, "key") != null));
+            assertThat(
+                            nodes.stream()
+                                    .map(node -> node.shard(index).replicaStore().digest().hash())
+                                    .distinct())
+                    .hasSize(1);
+        }
+        assertThat(nodes).noneMatch(node -> node.ended.isDone());
+    }
+
+    private boolean isHealthy(Topology topology) {
+        return topology.members().size() == nodes.size()
+                && topology.shards().stream()
+                        .allMatch(
+                                shard ->
+                                        shard.isSettled()
+                                                && shard.copies().stream()
+                                                        .allMatch(Topology.Copy::isCurrent));
+    }
+
+    private Set<UUID> clusters() throws IOException {
+        var clusters = new HashSet<UUID>();
+        for (TestNode node : nodes) {
+            Identity identity = NodeDirectory.identity(node.directory);
+            if (identity != null) {
+                clusters.add(identity.cluster());
+            }
+        }
+        return clusters;
+    }
+
+    private void start(TestNode node) {
+        List<NodeAddress> peers = nodes.stream().map(each -> each.address).toList();
+        Runnable run =
+                () -> {
+                    try {
+                        node.start(new NodeSettings.Bootstrap(peers, SHARDS, null, false));
+                    } catch (RuntimeException e) {
+                        System.out.println("a start has ended: " + e);
+                    }
+                };
+        starting.computeIfAbsent(node, _ -> Thread.ofPlatform().daemon().start(run));
+    }
+
+    private void kill(TestNode node) throws InterruptedException {
+        Thread thread = starting.remove(node);
+        if (thread != null) {
+            thread.interrupt();
+            thread.join();
+            node.close();
+        }
+    }
+
+    private void wipe(TestNode node) throws IOException, InterruptedException {
+        kill(node);
+        DurableFiles.deleteRecursively(node.directory);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.logkv.cluster.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.server.spi.NodeAddress;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests which replicas count as current, and which members as silent. */
+class ProgressTest {
+    private final AtomicLong nanos = new AtomicLong();
+    private final Placement placement =
+            new Placement(
+                    new UUID(1, 2),
+                    1,
+                    Stream.of("leader", "follower")
+                            .map(id -> new Placement.Member(id, new NodeAddress(id, 1, 2), false))
+                            .toList(),
+                    List.of(List.of("leader", "follower")),
+                    Map.of());
+    private final ClusterView view =
+            new ClusterView("leader", placement, new NodeClock(InstantSource.system(), nanos::get));
+    private long run;
+    private long fsyncMillis;
+    private List<Integer> leaderless = List.of();
+    private List<String> unreached = List.of();
+
+    @Test
+    void isCurrent_alwaysBehindABusyLeader_isTrueUntilItStandsStill() {
+        for (int second = 1; second <= 10; second++) {
+            second(second * 5_000L, (second - 1) * 5_000L);
+            assertThat(isCurrent()).isEqualTo(second > 1);
+        }
+        for (int second = 0; second < 3; second++) {
+            second(50_000, 49_999);
+        }
+
+        assertThat(isCurrent()).isFalse();
+        assertThat(view.progress().behindMillis("follower", 0)).hasValue(4_000);
+    }
+
+    @Test
+    void isCurrent_withoutLagButCutOffFromTheLeader_isFalse() {
+        second(7, 7);
+        assertThat(isCurrent()).isTrue();
+        leaderless = List.of(0);
+        second(7, 7);
+
+        assertThat(isCurrent()).isFalse();
+    }
+
+    @Test
+    void isCurrent_afterARestart_needsANewProof() {
+        second(7, 7);
+        run++;
+        second(8, 7);
+
+        assertThat(isCurrent()).isFalse();
+    }
+
+    @Test
+    void silentMillis_unreachedOrHung_countsButNotThisNodesOwnPauses() {
+        unreached = List.of("follower");
+        second(7, 7);
+        nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+        second(7, 7);
+        assertThat(view.reports().isHeard("follower")).isTrue();
+        assertThat(view.progress().silentMillis("follower")).isEqualTo(2_000);
+
+        view.reports().setAnswers("follower", true);
+        second(7, 7);
+        assertThat(view.progress().silentMillis("follower")).isZero();
+
+        fsyncMillis = 60_000;
+        second(7, 7);
+        assertThat(view.progress().silentMillis("follower")).isEqualTo(1_000);
+    }
+
+    @Test
+    void mayLead_fsyncHangsOrIsSlowRepeatedly_isFalse() {
+        fsync(1_000);
+        assertThat(view.mayLead()).isTrue();
+        fsync(1_000);
+        assertThat(view.mayLead()).isFalse();
+        fsync(1);
+        fsync(1);
+        assertThat(view.mayLead()).isTrue();
+
+        view.fsyncs().begin();
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        assertThat(view.mayLead()).isFalse();
+    }
+
+    private void fsync(long millis) {
+        view.fsyncs().begin();
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+        view.fsyncs().end();
+    }
+
+    private boolean isCurrent() {
+        return view.progress().isCurrent("follower", 0);
+    }
+
+    private void second(long leaderIndex, long followerIndex) {
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        report(
+                "leader",
+                0,
+                leaderIndex,
+                new Report.Details("", false, 0, unreached, List.of(), Map.of()));
+        report(
+                "follower",
+                run,
+                followerIndex,
+                new Report.Details("", false, fsyncMillis, List.of(), leaderless, Map.of()));
+        view.progress().update(placement);
+    }
+
+    private void report(String id, long run, long applied, Report.Details details) {
+        var copy =
+                new Report.Copy(
+                        0,
+                        true,
+                        id.equals("leader"),
+                        1,
+                        applied,
+                        Report.Configuration.UNKNOWN,
+                        Map.of(),
+                        0,
+                        0);
+        view.reports()
+                .add(new Report(id, run, nanos.get(), 2, 1, 0, 0, true, List.of(copy), details));
+    }
+}

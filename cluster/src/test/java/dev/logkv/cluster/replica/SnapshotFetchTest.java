@@ -1,0 +1,74 @@
+package dev.logkv.cluster.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.LogKV;
+import dev.logkv.cluster.node.TestCluster;
+import dev.logkv.cluster.node.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a copy continues where an earlier pass has ended. */
+@Tag("slow")
+class SnapshotFetchTest {
+    private static final FileTime MARK = FileTime.fromMillis(0);
+
+    @TempDir Path root;
+
+    @Test
+    void run_again_keepsTheImmutableFilesOfTheSameStore() throws IOException {
+        try (var cluster = new TestCluster(root.resolve("nodes"), 1)) {
+            TestNode node = cluster.put(0, "first", "1");
+            node.shard(0).store().flush();
+            var checksLeft = new AtomicInteger(Integer.MAX_VALUE);
+            var fetch =
+                    new SnapshotFetch(
+                            node.peers(),
+                            node.view().placement().member(node.id()),
+                            () -> checksLeft.decrementAndGet() < 0);
+            Path target = root.resolve("copy");
+            fetch.run(0, true, 0, target);
+            List<Path> tables = tables(target);
+            for (Path table : tables) {
+                Files.setLastModifiedTime(table, MARK);
+            }
+
+            cluster.put(0, "second", "2");
+            checksLeft.set(0);
+            assertThatThrownBy(() -> fetch.run(0, true, 0, target))
+                    .hasMessageContaining("no longer needed");
+            checksLeft.set(Integer.MAX_VALUE);
+            fetch.run(0, true, 0, target);
+
+            assertThat(Files.getLastModifiedTime(tables.getFirst())).isEqualTo(MARK);
+            assertThat(LogKV.verify(target).isSound()).isTrue();
+            try (LogKV copy = LogKV.openReadOnly(target)) {
+                assertThat(copy.findBucket(TestNode.BUCKET).get(TestNode.bytes("second")))
+                        .isEqualTo(TestNode.bytes("2"));
+            }
+
+            node.close();
+            node.restart();
+            cluster.leader(0);
+            fetch.run(0, true, 0, target);
+            for (Path table : tables(target)) {
+                assertThat(Files.getLastModifiedTime(table)).isNotEqualTo(MARK);
+            }
+        }
+    }
+
+    private static List<Path> tables(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".table")).toList();
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.logkv.cluster.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cluster.node.TestCluster;
+import dev.logkv.cluster.node.TestNode;
+import dev.logkv.cluster.raft.RaftLogs;
+import dev.logkv.server.spi.Write;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a replica does about slow and hung disks. */
+class WatchdogTest {
+    @Test
+    void timeoutMillis_slowFsyncsOrFailedElections_growsUpToALimit() {
+        assertThat(Watchdog.timeoutMillis(600, 100, 1)).isEqualTo(600);
+        assertThat(Watchdog.timeoutMillis(600, 700, 0)).isEqualTo(2_800);
+        assertThat(Watchdog.timeoutMillis(600, 0, 4)).isEqualTo(2_400);
+        assertThat(Watchdog.timeoutMillis(600, Long.MAX_VALUE, Long.MAX_VALUE)).isEqualTo(20_000);
+        assertThat(Watchdog.timeoutMillis(60_000, 0, 9)).isEqualTo(60_000);
+    }
+
+    @Test
+    @Tag("slow")
+    void step_leaderAppliesNothing_letsAnotherLead(@TempDir Path root) {
+        try (var cluster = new TestCluster(root, 1).grow(2)) {
+            TestNode leader = cluster.leader(0);
+            ShardReplica replica = leader.shard(0);
+            replica.beginRound(leader.millis());
+            synchronized (replica.replicaStore()) { // entries wait for this
+                var _ =
+                        replica.commit(
+                                TestNode.put("stuck", TestNode.bytes("v"), Write.NO_DEADLINE));
+                cluster.await(
+                        () -> {
+                            leader.skip(Duration.ofMillis(50));
+                            return cluster.nodes.stream()
+                                    .anyMatch(node -> node != leader && node.shard(0).leads());
+                        });
+                assertThat(replica.leads()).isFalse();
+            }
+            cluster.assertConverges(0);
+
+            replica.group().setElectionTimeout(5_000);
+            cluster.await(() -> RaftLogs.electionTimeoutMillis(replica.group()) == 600);
+        }
+    }
+}
