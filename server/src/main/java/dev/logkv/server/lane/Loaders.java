@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * only if reads are left and none is being woken, so under load most reads are taken by a loader
  * that has just finished one. In the other direction, only the first load to end wakes the loop.
  *
+ * <p>The loop resumes the clients of such a batch a few at a time, and polls its sockets in
+ * between. Otherwise a request for a hot key would wait for all their retries and replies.
+ *
  * <p>Loads take turns read by read, so that a large one does not delay a small one. A loader
  * survives an exhausted heap, since a load that never ended would leave its client waiting.
  */
@@ -32,6 +35,9 @@ final class Loaders {
 
     /** The number of loaders that other threads replace while they wait to run a large read. */
     private static final int REPLACED_MAX = 448;
+
+    /** The number of loads that end between two polls. */
+    private static final int ENDED_MAX = 3;
 
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -62,12 +68,18 @@ final class Loaders {
         }
     }
 
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
+    private final long spreadNanos;
     private final Semaphore largeTurns = new Semaphore(LARGE_MAX, true);
     private final Runnable endLoads = this::endLoads;
 
     /** The loads of the current round. Confined to the event loop. */
     private final List<Load> unsent = new ArrayList<>();
+
+    /** The rest of the batch of ended loads that the event loop has taken. Confined to it. */
+    private @Nullable Load ending;
+
+    private long endingSinceNanos;
 
     // The lock guards the fields below it.
     private final Object lock = new Object();
@@ -84,11 +96,20 @@ final class Loaders {
     /** The number of loaders that wait in {@link #runLarge}. */
     private int waiting;
 
+    /** Whether the event loop will look for ended loads without a further notification. */
+    private boolean isNotified;
+
     private boolean isWaking;
     private boolean isClosed;
 
-    Loaders(Executor loop) {
+    /**
+     * Creates them, without any threads yet.
+     *
+     * @param spreadNanos after this time, the rest of a batch ends at once
+     */
+    Loaders(ScheduledExecutorService loop, long spreadNanos) {
         this.loop = loop;
+        this.spreadNanos = spreadNanos;
     }
 
     /** Adds a load, which starts at the next {@link #flush}. */
@@ -96,8 +117,9 @@ final class Loaders {
         unsent.add(load);
     }
 
+    /** Starts the added loads, at the latest when the current batch has ended. */
     void flush() {
-        if (unsent.isEmpty()) {
+        if (unsent.isEmpty() || ending != null) {
             return;
         }
         Loader first;
@@ -207,7 +229,9 @@ final class Loaders {
         } else {
             previous.next = load;
         }
-        return previous == null;
+        boolean notifies = !isNotified;
+        isNotified = true;
+        return notifies;
     }
 
     private void notifyLoop() {
@@ -224,17 +248,43 @@ final class Loaders {
     }
 
     private void endLoads() {
-        Load load;
-        synchronized (lock) {
-            load = firstEnded;
-            firstEnded = null;
-            lastEnded = null;
-        }
-        for (; load != null; load = load.next) {
-            if (!load.isOver) {
-                load.isOver = true;
-                load.onEnd.run();
+        long nanos = System.nanoTime();
+        if (ending == null) {
+            endingSinceNanos = nanos;
+            synchronized (lock) {
+                ending = firstEnded;
+                firstEnded = null;
+                lastEnded = null;
             }
+        }
+        int countMax = nanos - endingSinceNanos < spreadNanos ? ENDED_MAX : Integer.MAX_VALUE;
+        try {
+            for (int count = 0; count < countMax && ending != null; count++) {
+                Load load = ending;
+                ending = load.next;
+                if (!load.isOver) {
+                    load.isOver = true;
+                    load.onEnd.run();
+                }
+            }
+            flush();
+        } finally {
+            continueAfterPoll();
+        }
+    }
+
+    private void continueAfterPoll() {
+        synchronized (lock) {
+            isNotified = ending != null || firstEnded != null;
+            if (!isNotified) {
+                return;
+            }
+        }
+        try {
+            // Unlike execute, this lets the event loop poll its sockets first.
+            var _ = loop.schedule(endLoads, 0, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
+            notifyLoop();
         }
     }
 

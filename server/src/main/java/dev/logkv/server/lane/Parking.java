@@ -17,7 +17,7 @@ import dev.logkv.server.measure.Statistics.Counter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -36,6 +36,9 @@ public final class Parking {
 
     /** A request whose undone attempts have taken this long would delay others less by reading. */
     private static final long UNDONE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** How long requests whose data is loaded may yield to new ones. */
+    private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** The estimated heap size of a read that has not started. */
     private static final int READ_BYTES = 128;
@@ -59,19 +62,21 @@ public final class Parking {
     /**
      * Creates it, without any threads yet.
      *
+     * @param syncs whether commits wait for an fsync, which all retries should then share
      * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
      */
     public Parking(
-            Executor loop,
+            ScheduledExecutorService loop,
             CommandTable commands,
             Statistics statistics,
             int commandBytesMax,
+            boolean syncs,
             Function<byte[], @Nullable Lane> laneOfKey) {
         this.commands = commands;
         this.statistics = statistics;
         this.commandBytesMax = commandBytesMax;
         this.laneOfKey = laneOfKey;
-        loaders = new Loaders(loop);
+        loaders = new Loaders(loop, syncs ? 0 : YIELD_NANOS_MAX);
         readsMax = Math.min(commandBytesMax / 8 / READ_BYTES, READS_MAX);
     }
 

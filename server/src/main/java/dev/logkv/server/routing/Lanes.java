@@ -65,6 +65,7 @@ public final class Lanes {
                         commands,
                         node.statistics(),
                         node.limits().commandBytesMax(),
+                        cluster != null || homeBackend.committer().syncs(),
                         this::ofKey);
         home = new Lane(node, homeBackend, memory, parking, null, this::becameIdle);
         home.checkLayout();

@@ -12,6 +12,11 @@ public interface Committer {
     /** Returns whether the disk has room for growing effects of this size. */
     boolean hasRoomFor(long bytes);
 
+    /** Returns whether a commit may wait for an fsync. */
+    default boolean syncs() {
+        return true;
+    }
+
     /** Returns for how long writes should be withheld because a commit would wait; usually 0. */
     default long writeDelayMillis() {
         return 0;

@@ -34,6 +34,11 @@ public final class StoreCommitter implements Committer {
     }
 
     @Override
+    public boolean syncs() {
+        return durability == Durability.SYNC;
+    }
+
+    @Override
     public long writeDelayMillis() {
         try {
             return store.writeDelay().toMillis();
