@@ -18,6 +18,8 @@ module dev.logkv.server {
     exports dev.logkv.server;
     exports dev.logkv.server.client to
             dev.logkv.cli;
+    exports dev.logkv.server.health to
+            dev.logkv.cli;
     exports dev.logkv.server.spi;
 
     uses dev.logkv.server.spi.ClusterProvider;

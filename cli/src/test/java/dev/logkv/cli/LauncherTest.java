@@ -109,6 +109,8 @@ class LauncherTest {
                 List.of(
                         "serve d --cluster-init",
                         "serve --join=h:1 d",
+                        "serve d --cluster-peers h:1,i:1",
+                        "serve d --cluster-peers=h:1,i:1",
                         "serve --port 1 MEMBER",
                         "demo --cluster")) {
             List<String> arguments = run(Map.of(), words(command));

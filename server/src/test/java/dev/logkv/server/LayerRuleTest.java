@@ -28,6 +28,7 @@ class LayerRuleTest {
     private static final List<String> LAYERS =
             List.of(
                     "spi",
+                    "health",
                     "resp",
                     "storage",
                     "keyspace",

@@ -154,8 +154,10 @@ public final class BackupCommand implements Callable<Integer> {
 
     private int backUp(Path directory, Path repository) {
         Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
+        var staleness = new StaleReplica(directory, context.streams());
+        staleness.check();
         if (follow) {
-            return new ContinuousBackup(context.streams(), backup, repository)
+            return new ContinuousBackup(context.streams(), backup, repository, staleness)
                     .run(
                             directory,
                             every == null ? EVERY : every,

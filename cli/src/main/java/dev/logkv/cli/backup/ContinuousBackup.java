@@ -18,15 +18,17 @@ final class ContinuousBackup {
     private final Streams streams;
     private final Backup backup;
     private final Path repository;
+    private final StaleReplica staleness;
     private final CountDownLatch ended = new CountDownLatch(1);
 
     /** The number of the newest backup that has been reported. */
     private long told;
 
-    ContinuousBackup(Streams streams, Backup backup, Path repository) {
+    ContinuousBackup(Streams streams, Backup backup, Path repository, StaleReplica staleness) {
         this.streams = streams;
         this.backup = backup;
         this.repository = repository;
+        this.staleness = staleness;
     }
 
     int run(Path store, Duration every, int keep) {
@@ -50,6 +52,7 @@ final class ContinuousBackup {
     }
 
     private boolean goesOn(Backup.Created made, ProgressBar progress) {
+        staleness.check();
         boolean isOver = streams.isInterrupted();
         if (made.number() != told || isOver) {
             progress.close();

@@ -10,10 +10,15 @@ import picocli.CommandLine.Spec;
         name = "cluster",
         header = "Inspect or change a cluster.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {StatusCommand.class, RemoveCommand.class, RebalanceCommand.class},
+        subcommands = {
+            StatusCommand.class,
+            RemoveCommand.class,
+            RebalanceCommand.class,
+            MoveLeaderCommand.class
+        },
         description =
-                "Connects to the client port of any node. 'logkv serve' founds a cluster with"
-                        + " --cluster-init, and adds a node with --join.",
+                "Connects to the client port of any node. 'logkv serve' founds a cluster, and adds"
+                        + " nodes to it, with --cluster-peers.",
         footer = {
             "",
             "Examples:",
@@ -28,6 +33,6 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "no command given: status, remove or rebalance");
+                spec.commandLine(), "no command given: status, remove, rebalance or move-leader");
     }
 }

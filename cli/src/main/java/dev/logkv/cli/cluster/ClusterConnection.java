@@ -73,7 +73,7 @@ final class ClusterConnection implements AutoCloseable {
             ClusterStatus status = ClusterStatus.parse(String.valueOf(call("CLUSTER", "STATUS")));
             Endpoint current = nodes.iterator().next();
             List<Endpoint> members =
-                    status.members().stream().map(ClusterStatus.Member::address).toList();
+                    status.members().stream().map(ClusterStatus::endpoint).toList();
             nodes.removeIf(node -> !node.equals(current) && !members.contains(node));
             nodes.addAll(members);
             return status;

@@ -1,14 +1,21 @@
 package dev.logkv.cli.cluster;
 
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.Topology.Copy;
+import dev.logkv.server.spi.Topology.Member;
+import dev.logkv.server.spi.Topology.Role;
+import dev.logkv.server.spi.Topology.Shard;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,68 +27,12 @@ import org.jspecify.annotations.Nullable;
 public record ClusterStatus(
         String id, long version, String self, List<Member> members, List<Shard> shards) {
 
-    /** The number of replicas that a shard has if there are enough nodes. */
-    public static final int REPLICAS = 3;
-
     private static final int SHORT_ID_DIGITS = 8;
 
-    /** A node. Its numbers are outdated unless it is reachable. */
-    public record Member(
-            String id,
-            Endpoint address,
-            int raftPort,
-            boolean isReachable,
-            boolean isLeaving,
-            long headroomBytes,
-            long clockOffsetMillis) {}
-
     /**
-     * A range of slots.
-     *
-     * @param leader a member's id; null if there is none
-     * @param isSettled whether no replica or leader is about to move
+     * Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. The
+     * fields that older nodes lack count as healthy.
      */
-    public record Shard(
-            int index,
-            int firstSlot,
-            int lastSlot,
-            long term,
-            @Nullable String leader,
-            boolean isSettled,
-            List<String> assigned,
-            List<Copy> copies) {
-
-        /** Returns the number of replicas that are up and vote. */
-        public long voters() {
-            return copies.stream().filter(copy -> copy.role().matches("leader|follower")).count();
-        }
-    }
-
-    /**
-     * A member's replica of a shard.
-     *
-     * @param bytes the size of its store, or what it has received of a snapshot
-     */
-    public record Copy(
-            String member, String role, long applied, long lag, long bytes, long snapshotBytes) {
-
-        boolean isCopying() {
-            return role.equals("copying");
-        }
-
-        /** Describes how much of a snapshot it has received. */
-        String progress() {
-            return snapshotBytes <= 0
-                    ? "waiting for a snapshot"
-                    : "%s of %s (%s%%)"
-                            .formatted(
-                                    Humanize.bytes(bytes),
-                                    Humanize.bytes(snapshotBytes),
-                                    Math.min(100, 100 * bytes / snapshotBytes));
-        }
-    }
-
-    /** Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. */
     public static ClusterStatus parse(String reply) {
         Map<String, List<Line>> lines =
                 reply.lines().map(Line::parse).collect(Collectors.groupingBy(Line::kind));
@@ -104,6 +55,19 @@ public record ClusterStatus(
         }
     }
 
+    Diagnosis diagnose() {
+        return new Diagnosis(members, shards);
+    }
+
+    /** Returns the address of a member's client port. */
+    static Endpoint endpoint(Member member) {
+        return new Endpoint(member.address().host(), member.address().port());
+    }
+
+    public static String label(Role role) {
+        return role.name().toLowerCase(Locale.ROOT);
+    }
+
     /** Returns the member with an id, if there is one. */
     public Optional<Member> member(@Nullable String memberId) {
         return members.stream().filter(member -> member.id().equals(memberId)).findAny();
@@ -112,7 +76,7 @@ public record ClusterStatus(
     /** Returns the address of a member, or the short id of a former one. */
     String name(String memberId) {
         return member(memberId)
-                .map(member -> member.address().toString())
+                .map(member -> member.address().forClients())
                 .orElse(shortId(memberId));
     }
 
@@ -128,12 +92,18 @@ public record ClusterStatus(
     private static Member member(Line line) {
         return new Member(
                 line.text("id"),
-                new Endpoint(line.text("host"), (int) line.number("port")),
-                (int) line.number("raft_port"),
+                new NodeAddress(
+                        line.text("host"),
+                        (int) line.number("port"),
+                        (int) line.number("raft_port")),
                 line.number("reachable") != 0,
                 line.number("leaving") != 0,
                 line.number("headroom_bytes"),
-                line.number("clock_offset_ms"));
+                line.number("clock_offset_ms"),
+                line.text("zone", ""),
+                line.text("stopping", "0").equals("1"),
+                Long.parseLong(line.text("fsync_ms", "0")),
+                line.ids("unreached"));
     }
 
     private static Shard shard(Line line, List<Line> copies) {
@@ -144,22 +114,27 @@ public record ClusterStatus(
                 (int) line.number("last_slot"),
                 line.number("term"),
                 line.text("leader").equals("-") ? null : line.text("leader"),
-                line.number("settled") != 0,
-                List.of(line.text("assigned").split(",")),
+                line.ids("assigned"),
                 copies.stream()
                         .filter(copy -> copy.number("shard") == index)
                         .map(ClusterStatus::copy)
-                        .toList());
+                        .toList(),
+                line.number("settled") != 0);
     }
 
     private static Copy copy(Line line) {
         return new Copy(
                 line.text("member"),
-                line.text("role"),
+                Stream.of(Role.values())
+                        .filter(role -> label(role).equals(line.text("role")))
+                        .findAny()
+                        .orElse(Role.LEARNER),
                 line.number("applied"),
                 line.number("lag"),
                 line.number("bytes"),
-                line.number("snapshot_bytes"));
+                line.number("snapshot_bytes"),
+                line.text("current", line.text("role").matches("leader|follower") ? "1" : "0")
+                        .equals("1"));
     }
 
     /** A word, followed by {@code key=value} fields. */
@@ -183,6 +158,14 @@ public record ClusterStatus(
                 throw new IllegalArgumentException("no " + key + " in a '" + kind + "' line");
             }
             return value;
+        }
+
+        String text(String key, String ifAbsent) {
+            return fields.getOrDefault(key, ifAbsent);
+        }
+
+        List<String> ids(String key) {
+            return Stream.of(text(key, "").split(",")).filter(id -> !id.isEmpty()).toList();
         }
 
         long number(String key) {

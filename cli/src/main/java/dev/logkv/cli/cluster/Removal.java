@@ -1,21 +1,15 @@
 package dev.logkv.cli.cluster;
 
-import dev.logkv.cli.cluster.ClusterStatus.Member;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.InterruptReporter;
 import dev.logkv.cli.console.Streams;
-import dev.logkv.server.client.Endpoint;
-import java.util.List;
-import java.util.Locale;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.spi.Topology.Member;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Removes a member, and waits until it has left. Repeating it only waits. */
 record Removal(Watch watch, Streams streams) {
-
-    /** With fewer, a mistyped port could match an id. */
-    private static final int ID_DIGITS_MIN = 6;
 
     /**
      * Returns the exit code.
@@ -24,19 +18,25 @@ record Removal(Watch watch, Streams streams) {
      * @param force whether fewer than three members may remain
      */
     int run(String node, boolean force) {
-        List<Member> matches = watch.status().members().stream().filter(matcher(node)).toList();
-        if (matches.isEmpty()) {
-            streams.say(
-                    "no member matches "
-                            + node
-                            + "; the members are "
-                            + describe(watch.status().members()));
-            return ExitCodes.ABSENT;
-        }
-        if (matches.size() > 1) {
-            throw CommandFailure.usage(node + " matches several members: " + describe(matches));
-        }
-        Member member = matches.getFirst();
+        return MemberChoice.apply(watch.status(), node, streams, member -> run(member, force));
+    }
+
+    /** Keeps a member that is leaving. Returns the exit code. */
+    int cancel(String node) {
+        return MemberChoice.apply(watch.status(), node, streams, this::cancel);
+    }
+
+    private int cancel(Member member) {
+        // Also if it does not seem to be leaving: the asked node may not know that yet.
+        watch.request(_ -> true, _ -> false, "CLUSTER", "CANCELREMOVE", member.id());
+        streams.out()
+                .line(
+                        MemberChoice.describe(member)
+                                + " stays in the cluster; 'logkv cluster rebalance' evens out the replicas");
+        return ExitCodes.OK;
+    }
+
+    private int run(Member member, boolean force) {
         if (!member.isLeaving()) {
             checkRemaining(force);
         }
@@ -49,27 +49,13 @@ record Removal(Watch watch, Streams streams) {
         }
     }
 
-    private static Predicate<Member> matcher(String node) {
-        if (node.contains(":")) {
-            Endpoint address = Endpoint.parse(node);
-            return member ->
-                    member.address().port() == address.port()
-                            && member.address().host().equalsIgnoreCase(address.host());
-        }
-        if (node.length() < ID_DIGITS_MIN || !node.matches("\\p{XDigit}+")) {
-            throw CommandFailure.usage(
-                    "'" + node + "' is neither HOST:PORT nor at least six digits of a node's id");
-        }
-        return member -> member.id().startsWith(node.toLowerCase(Locale.ROOT));
-    }
-
     private void checkRemaining(boolean force) {
         long remaining =
                 watch.status().members().stream().filter(member -> !member.isLeaving()).count() - 1;
         if (remaining == 0) {
             throw CommandFailure.usage("the last node of a cluster cannot be removed");
         }
-        if (remaining < ClusterStatus.REPLICAS && !force) {
+        if (remaining < Diagnosis.REPLICAS && !force) {
             throw CommandFailure.usage(
                     "only %s would remain, so any failure would stop the cluster; first add a node with 'logkv serve DIR --join HOST:PORT', or give --force"
                             .formatted(remaining == 1 ? "one node" : "two nodes"));
@@ -77,22 +63,19 @@ record Removal(Watch watch, Streams streams) {
     }
 
     private void remove(Member member) {
-        String name = describe(List.of(member));
-        watch.request(
-                _ -> true,
-                status -> status.member(member.id()).map(Member::isLeaving).orElse(true),
-                "CLUSTER",
-                "REMOVE",
-                member.id());
+        String name = MemberChoice.describe(member);
+        Predicate<ClusterStatus> isGone = status -> status.member(member.id()).isEmpty();
+        Predicate<ClusterStatus> hasBegun =
+                status -> status.member(member.id()).map(Member::isLeaving).orElse(true);
+        watch.request(_ -> true, hasBegun, "CLUSTER", "REMOVE", member.id());
         streams.out().line("removing " + name);
         streams.out().flush();
-        watch.await(status -> status.member(member.id()).isEmpty());
+        watch.await(hasBegun);
+        long version = watch.status().version();
+        watch.await(isGone.or(status -> status.version() > version && !hasBegun.test(status)));
+        if (!isGone.test(watch.status())) {
+            throw CommandFailure.unusable("the removal of " + name + " was cancelled");
+        }
         streams.out().line(name + " has left the cluster; its directory can be deleted");
-    }
-
-    private static String describe(List<Member> members) {
-        return members.stream()
-                .map(member -> member.address() + " (" + ClusterStatus.shortId(member.id()) + ")")
-                .collect(Collectors.joining(", "));
     }
 }

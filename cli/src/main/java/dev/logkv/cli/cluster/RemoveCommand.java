@@ -40,6 +40,9 @@ final class RemoveCommand implements Callable<Integer> {
                             + " cluster.")
     private boolean force;
 
+    @Option(names = "--cancel", description = "Keep a node whose removal has not finished.")
+    private boolean cancel;
+
     @Mixin private TimeoutArgument timeout;
     @Mixin private ServerArguments server;
 
@@ -48,7 +51,8 @@ final class RemoveCommand implements Callable<Integer> {
         Streams streams = server.streams();
         try (var cluster = ClusterConnection.of(server)) {
             var watch = new Watch(cluster, streams, timeout.stallTimeout, Pace.REAL);
-            return new Removal(watch, streams).run(node, force);
+            var removal = new Removal(watch, streams);
+            return cancel ? removal.cancel(node) : removal.run(node, force);
         }
     }
 }

@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
         header = "Print the members and shards, with warnings.",
         sortOptions = false,
         description = {
-            "Shows the cluster as one node knows it, up to about a second late. A replica's lag is"
+            "Shows the cluster as one node knows it, up to a few seconds late. A replica's lag is"
                     + " the number of log entries that it is behind the leader.",
+            "Healthy means that every replica keeps up, so that any one node may stop.",
             "The exit code is 0 if the cluster is healthy, 1 if there are warnings, and 4 if a"
                     + " shard has no leader or the node cannot be asked."
         },
@@ -46,7 +47,7 @@ final class StatusCommand implements Callable<Integer> {
             StatusText.lines(status, Style.of(server.streams())).forEach(out::line);
         }
         out.flush();
-        return switch (new Diagnosis(status).health()) {
+        return switch (status.diagnose().verdict()) {
             case HEALTHY -> ExitCodes.OK;
             case DEGRADED -> ExitCodes.ABSENT;
             case UNAVAILABLE -> ExitCodes.UNUSABLE;

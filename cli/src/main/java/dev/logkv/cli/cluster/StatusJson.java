@@ -1,11 +1,11 @@
 package dev.logkv.cli.cluster;
 
-import dev.logkv.cli.cluster.ClusterStatus.Copy;
-import dev.logkv.cli.cluster.ClusterStatus.Member;
-import dev.logkv.cli.cluster.ClusterStatus.Shard;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.spi.Topology.Copy;
+import dev.logkv.server.spi.Topology.Member;
+import dev.logkv.server.spi.Topology.Shard;
 import java.io.StringWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -18,7 +18,7 @@ final class StatusJson {
 
     /** Returns one JSON object. Unknown values are omitted. */
     static String of(ClusterStatus status) {
-        var diagnosis = new Diagnosis(status);
+        var diagnosis = status.diagnose();
         var text = new StringWriter();
         try (JsonGenerator json =
                 new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
@@ -26,8 +26,12 @@ final class StatusJson {
             json.writeStringProperty("id", status.id());
             json.writeNumberProperty("version", status.version());
             json.writeStringProperty("self", status.self());
-            json.writeStringProperty("health", diagnosis.health().name().toLowerCase(Locale.ROOT));
-            writeArray(json, "warnings", diagnosis.warnings(), json::writeString);
+            json.writeStringProperty("health", diagnosis.verdict().label());
+            writeArray(
+                    json,
+                    "warnings",
+                    diagnosis.warnings(),
+                    warning -> json.writeString(warning.text()));
             writeArray(json, "members", status.members(), member -> write(json, member, diagnosis));
             writeArray(json, "shards", status.shards(), shard -> write(json, shard));
             json.writeEndObject();
@@ -40,12 +44,16 @@ final class StatusJson {
         json.writeStringProperty("id", member.id());
         json.writeStringProperty("host", member.address().host());
         json.writeNumberProperty("port", member.address().port());
-        json.writeNumberProperty("raftPort", member.raftPort());
+        json.writeNumberProperty("raftPort", member.address().raftPort());
         json.writeBooleanProperty("reachable", member.isReachable());
         json.writeBooleanProperty("leaving", member.isLeaving());
+        if (!member.zone().isEmpty()) {
+            json.writeStringProperty("zone", member.zone());
+        }
         if (member.isReachable()) {
             json.writeNumberProperty("headroomBytes", member.headroomBytes());
             json.writeNumberProperty("clockOffsetMillis", diagnosis.clockOffsetMillis(member));
+            json.writeNumberProperty("fsyncMillis", member.fsyncMillis());
         }
         json.writeEndObject();
     }
@@ -68,11 +76,12 @@ final class StatusJson {
     private static void write(JsonGenerator json, Copy copy) {
         json.writeStartObject();
         json.writeStringProperty("member", copy.member());
-        json.writeStringProperty("role", copy.role());
-        json.writeNumberProperty("applied", copy.applied());
+        json.writeStringProperty("role", ClusterStatus.label(copy.role()));
+        json.writeNumberProperty("applied", copy.appliedIndex());
         json.writeNumberProperty("lag", copy.lag());
         json.writeNumberProperty("bytes", copy.bytes());
         json.writeNumberProperty("snapshotBytes", copy.snapshotBytes());
+        json.writeBooleanProperty("current", copy.isCurrent());
         json.writeEndObject();
     }
 

@@ -1,11 +1,14 @@
 package dev.logkv.cli.cluster;
 
-import dev.logkv.cli.cluster.ClusterStatus.Copy;
-import dev.logkv.cli.cluster.ClusterStatus.Member;
-import dev.logkv.cli.cluster.ClusterStatus.Shard;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.health.Warning;
+import dev.logkv.server.spi.Topology.Copy;
+import dev.logkv.server.spi.Topology.Member;
+import dev.logkv.server.spi.Topology.Role;
+import dev.logkv.server.spi.Topology.Shard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +21,7 @@ final class StatusText {
     private StatusText() {}
 
     static List<String> lines(ClusterStatus status, Style style) {
-        var diagnosis = new Diagnosis(status);
+        var diagnosis = status.diagnose();
         List<String> lines = new ArrayList<>();
         lines.add("Cluster %s, as %s knows it".formatted(status.id(), status.name(status.self())));
         lines.addAll(List.of("", style.bold("Members")));
@@ -26,12 +29,23 @@ final class StatusText {
         lines.addAll(List.of("", style.bold("Shards")));
         lines.addAll(shards(status).render(style));
         lines.add("");
-        List<String> warnings = diagnosis.warnings();
-        warnings.forEach(warning -> lines.add(style.bad("warning: ") + warning));
+        List<Warning> warnings = diagnosis.warnings();
+        warnings.forEach(warning -> lines.add(style.bad("warning: ") + warning.text()));
         if (warnings.isEmpty()) {
             lines.add(style.good("The cluster is healthy."));
         }
         return lines;
+    }
+
+    /** Describes how much of a snapshot a replica has received. */
+    static String progress(Copy copy) {
+        return copy.snapshotBytes() <= 0
+                ? "waiting for a snapshot"
+                : "%s of %s (%s%%)"
+                        .formatted(
+                                Humanize.bytes(copy.bytes()),
+                                Humanize.bytes(copy.snapshotBytes()),
+                                Math.min(100, 100 * copy.bytes() / copy.snapshotBytes()));
     }
 
     private static Table members(ClusterStatus status, Diagnosis diagnosis) {
@@ -59,7 +73,8 @@ final class StatusText {
             boolean isUp = member.isReachable();
             table.row(
                     ClusterStatus.shortId(member.id()),
-                    member.address().toString(),
+                    member.address().forClients()
+                            + (member.zone().isEmpty() ? "" : " in " + member.zone()),
                     (isUp ? "up" : "unreachable") + (member.isLeaving() ? ", leaving" : ""),
                     Humanize.count(leads),
                     Humanize.count(copies.size()),
@@ -104,11 +119,16 @@ final class StatusText {
     }
 
     private static Stream<String> cells(ClusterStatus status, Copy copy) {
-        boolean isDown = copy.role().equals("down");
+        boolean isDown = copy.role() == Role.DOWN;
         return Stream.of(
                 status.name(copy.member()),
-                copy.role(),
-                isDown || copy.isCopying() ? "-" : Humanize.count(copy.lag()),
-                isDown ? "-" : copy.isCopying() ? copy.progress() : Humanize.bytes(copy.bytes()));
+                ClusterStatus.label(copy.role())
+                        + (copy.role() == Role.FOLLOWER && !copy.isCurrent() ? ", behind" : ""),
+                isDown || copy.role() == Role.COPYING ? "-" : Humanize.count(copy.lag()),
+                isDown
+                        ? "-"
+                        : copy.role() == Role.COPYING
+                                ? progress(copy)
+                                : Humanize.bytes(copy.bytes()));
     }
 }

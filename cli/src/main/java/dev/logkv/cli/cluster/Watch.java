@@ -1,12 +1,14 @@
 package dev.logkv.cli.cluster;
 
-import dev.logkv.cli.cluster.ClusterStatus.Copy;
-import dev.logkv.cli.cluster.ClusterStatus.Shard;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.server.client.ErrorReply;
+import dev.logkv.server.health.Warning;
+import dev.logkv.server.spi.Topology.Copy;
+import dev.logkv.server.spi.Topology.Role;
+import dev.logkv.server.spi.Topology.Shard;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +124,11 @@ final class Watch {
         streams.checkInterrupted();
         try {
             status = cluster.status();
-            obstacles = new Diagnosis(status).obstacles();
+            obstacles =
+                    status.diagnose().warnings().stream()
+                            .filter(warning -> warning.kind().isObstacle())
+                            .map(Warning::text)
+                            .toList();
             if (states.add(state())) {
                 progressNanos = pace.nanos();
             }
@@ -158,10 +164,10 @@ final class Watch {
                 state.append(' ').append(ClusterStatus.shortId(copy.member())).append(' ');
                 state.append(
                         switch (copy.role()) {
-                            case "copying" -> "copying " + copy.bytes();
-                            case "learner" -> "learner " + copy.lag();
-                            case "leader", "follower" -> "voter";
-                            default -> copy.role();
+                            case COPYING -> "copying " + copy.bytes();
+                            case LEARNER -> "learner " + copy.lag();
+                            case LEADER, FOLLOWER -> "voter";
+                            case DOWN -> "down";
                         });
             }
         }
@@ -178,9 +184,9 @@ final class Watch {
             for (Copy copy : shard.copies()) {
                 String replica =
                         "shard %s on %s: ".formatted(shard.index(), status.name(copy.member()));
-                if (copy.isCopying() && copy.snapshotBytes() > 0) {
-                    parts.add(replica + "copied " + copy.progress());
-                } else if (copy.role().equals("learner")
+                if (copy.role() == Role.COPYING && copy.snapshotBytes() > 0) {
+                    parts.add(replica + "copied " + StatusText.progress(copy));
+                } else if (copy.role() == Role.LEARNER
                         && copy.lag() > 0
                         && shard.assigned().contains(copy.member())) {
                     parts.add(replica + "catching up, lag " + Humanize.count(copy.lag()));

@@ -9,6 +9,7 @@ import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
 import dev.logkv.cli.console.WatchedWork;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.spi.Topology.Copy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,8 +83,10 @@ final class ClusterDemo {
         long started = System.nanoTime();
         ClusterStatus status = cluster.start();
         var nodes = Table.aligningLeft(2);
-        for (ClusterStatus.Copy copy : status.shards().getFirst().copies()) {
-            nodes.row(status.member(copy.member()).orElseThrow().address().toString(), copy.role());
+        for (Copy copy : status.shards().getFirst().copies()) {
+            nodes.row(
+                    status.member(copy.member()).orElseThrow().address().forClients(),
+                    ClusterStatus.label(copy.role()));
         }
         print(nodes.row("ready after", Humanize.time(System.nanoTime() - started)));
 

@@ -7,6 +7,8 @@ import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.client.BlockingClient;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.spi.Topology.Copy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -65,7 +67,7 @@ final class LocalCluster implements AutoCloseable {
 
     private ClusterStatus startNodes() throws IOException {
         Files.createDirectories(directory);
-        Queue<Integer> ports = freePorts(2 * ClusterStatus.REPLICAS);
+        Queue<Integer> ports = freePorts(2 * Diagnosis.REPLICAS);
         Endpoint founder = startNode(ports, "--cluster-init");
         await(founder, _ -> true);
         while (!ports.isEmpty()) {
@@ -75,7 +77,10 @@ final class LocalCluster implements AutoCloseable {
                 founder,
                 status ->
                         status.isSettled()
-                                && status.shards().getFirst().voters() == ClusterStatus.REPLICAS);
+                                && status.shards().getFirst().copies().stream()
+                                                .filter(Copy::votes)
+                                                .count()
+                                        == Diagnosis.REPLICAS);
     }
 
     /** Returns the nodes that have not been killed. */

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code cluster remove} and {@code cluster rebalance}, with mock nodes and a mock clock. */
+/** Tests the commands that change a cluster, with mock nodes and a mock clock. */
 class MoveTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -92,6 +92,32 @@ class MoveTest {
         assertThat(remove("cccccc", false)).isZero();
 
         assertThat(b.requests).as("the first request had taken effect").isEmpty();
+    }
+
+    @Test
+    void cancel_ofARemoval_isSent_andEndsTheWaitForIt() {
+        a.reports(copying(1));
+        assertThat(run(watch -> new Removal(watch, streams).cancel(c.address()))).isZero();
+        assertThat(a.requests).containsExactly("CLUSTER CANCELREMOVE " + id('c'));
+
+        a.reports(copying(1), status(1, four, shard("abc", "")), status(3, four, shard("abc", "")));
+        assertThatThrownBy(() -> remove("cccccc", false)).hasMessageContaining("was cancelled");
+        assertThat(seconds).as("an outdated status is no cancellation").hasValue(2);
+    }
+
+    @Test
+    void moveLeader_ofTheOnlyShard_waitsUntilTheNodeLeads() {
+        a.reports(
+                status(1, three, shard("abc", "")),
+                status(2, three, shard("abc", "leader=-")),
+                status(2, three, shard("bac", "")));
+
+        assertThat(run(watch -> new LeaderMove(watch, streams).run(b.address(), null))).isZero();
+
+        assertThat(seconds).hasValue(2);
+        assertThatThrownBy(() -> run(watch -> new LeaderMove(watch, streams).run("bbbbbb", 1)))
+                .hasMessageContaining("--shard from 0 to 0");
+        assertThat(a.requests).containsExactly("CLUSTER MOVELEADER 0 " + id('b'));
     }
 
     @Test

@@ -79,8 +79,34 @@ class StatusTest {
                         "warning: the disk of 127.0.0.1:1 is nearly full",
                         "warning: the clock of 127.0.0.1:1 is about 5 s ahead of the others",
                         "warning: the disk of 127.0.0.1:2 is full",
-                        "warning: 127.0.0.1:3 is unreachable",
+                        "warning: node 127.0.0.1:3 is unreachable",
+                        "warning: node 127.0.0.1:4 is copying shard 0",
                         "warning: shard 0 has fewer than three working replicas");
+        assertThat(result.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void status_ofNodesThatAnswerButDoNotWork_warnsOfEach() {
+        node.reports(
+                status(
+                        7,
+                        member('a', 1, "zone=x fsync_ms=700 unreached="),
+                        member('b', 2, "zone=x stopping=1"),
+                        member('c', 3, "zone=y unreached=" + Statuses.id('a')),
+                        shard("ab", ""),
+                        copy('c', "current=0")));
+
+        Cli.Result result = run();
+
+        assertThat(result.out())
+                .contains(
+                        "127.0.0.1:3 in y",
+                        "follower, behind",
+                        "the disk of 127.0.0.1:1 is slow",
+                        "127.0.0.1:2 is stopping",
+                        "127.0.0.1:3 cannot reach node 127.0.0.1:1",
+                        "127.0.0.1:3 has not caught up on shard 0",
+                        "shard 0 has several replicas in one zone");
         assertThat(result.exitCode()).isEqualTo(1);
     }
 
@@ -93,9 +119,9 @@ class StatusTest {
         assertThat(result.out().replace(Statuses.id('a'), "A").replace('"', '\''))
                 .isEqualTo(
                         "{'id':'c1','version':7,'self':'A','health':'unavailable','warnings':['shard 0 has no leader (an election needs a majority of the replicas)'],"
-                                + "'members':[{'id':'A','host':'127.0.0.1','port':1,'raftPort':9,'reachable':true,'leaving':false,'headroomBytes':5368709120,'clockOffsetMillis':0}],"
+                                + "'members':[{'id':'A','host':'127.0.0.1','port':1,'raftPort':9,'reachable':true,'leaving':false,'headroomBytes':5368709120,'clockOffsetMillis':0,'fsyncMillis':0}],"
                                 + "'shards':[{'index':0,'firstSlot':0,'lastSlot':16383,'term':3,'settled':true,'assigned':['A'],"
-                                + "'replicas':[{'member':'A','role':'leader','applied':90,'lag':0,'bytes':2048,'snapshotBytes':0}]}]}\n");
+                                + "'replicas':[{'member':'A','role':'leader','applied':90,'lag':0,'bytes':2048,'snapshotBytes':0,'current':true}]}]}\n");
         assertThat(result.exitCode()).isEqualTo(4);
     }
 
@@ -139,7 +165,7 @@ class StatusTest {
 
     @Test
     void arguments_thatAreWrong_areRefusedBeforeConnecting() {
-        assertThat(Cli.run("cluster").err()).contains("status, remove or rebalance");
+        assertThat(Cli.run("cluster").err()).contains("status, remove, rebalance or move-leader");
         assertThat(Cli.run("cluster", "status", "--server", "db1").err()).contains("not HOST:PORT");
         assertThat(run("--tls-key", "k").exitCode()).isEqualTo(2);
         assertThat(run("--tls-ca", temp.resolve("missing")).exitCode()).isEqualTo(5);

@@ -153,6 +153,28 @@ class NodeLayoutTest {
         assertThat(result.exitCode()).isZero();
     }
 
+    @Test
+    void backup_ofAStaleReplica_warnsAndStillBacksUp() throws IOException {
+        write(NodeLayout.store(node, 1), "old");
+        write(NodeLayout.store(node, 10), "new");
+        Files.writeString(
+                Files.createDirectory(node.resolve("node")).resolve("progress"),
+                " 10               0\n  1   1600000000000\n  0   "
+                        + System.currentTimeMillis()
+                        + "\n\n");
+
+        Cli.Result result = Cli.run("backup", node, backups);
+
+        assertThat(result.err())
+                .contains(
+                        NodeLayout.store(node, 1) + " was last up to date at 2020-09-13T12:26:40Z",
+                        NodeLayout.store(node, 10) + " has not caught up")
+                .doesNotContain(replica.toString());
+        assertThat(result.exitCode()).isZero();
+        assertThat(Cli.run("backup", NodeLayout.store(node, 1), root.resolve("one")).err())
+                .contains("was last up to date");
+    }
+
     private static void write(Path store, String value) {
         try (LogKV db = LogKV.open(store)) {
             db.put(bytes("k"), bytes(value));

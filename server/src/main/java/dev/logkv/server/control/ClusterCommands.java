@@ -118,6 +118,14 @@ public final class ClusterCommands {
                 .noKeys()
                 .admin()
                 .runs(self, ClusterCommands::remove);
+        group.node("cluster|cancelremove", 3, "node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::cancelRemoval);
+        group.node("cluster|moveleader", 4, "shard node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::moveLeader);
         group.node("cluster|rebalance", 2, "")
                 .noKeys()
                 .admin()
@@ -180,6 +188,21 @@ public final class ClusterCommands {
     private void remove(Call call) {
         String id = Text.excerpt(call.argument(2));
         Execution.of(call).replyLater(() -> cluster.remove(id), (reply, _) -> reply.ok());
+    }
+
+    private void cancelRemoval(Call call) {
+        String id = Text.excerpt(call.argument(2));
+        Execution.of(call).replyLater(() -> cluster.cancelRemoval(id), (reply, _) -> reply.ok());
+    }
+
+    private void moveLeader(Call call) {
+        long shard = call.integer(2);
+        if (shard < 0 || shard >= cluster.topology().shards().size()) {
+            throw new CommandException("ERR the cluster has no shard " + shard);
+        }
+        String id = Text.excerpt(call.argument(3));
+        Execution.of(call)
+                .replyLater(() -> cluster.moveLeader((int) shard, id), (reply, _) -> reply.ok());
     }
 
     private void rebalance(Call call) {

@@ -1,5 +1,7 @@
 package dev.logkv.server.control;
 
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.health.Warning;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
@@ -9,7 +11,7 @@ import java.util.Objects;
 
 /**
  * The text of {@code CLUSTER STATUS}: lines of a kind and {@code key=value} fields. Programs parse
- * it, so lines and fields may be added, but not changed.
+ * it, so lines and fields may be added, but not changed. A warning ends with its text.
  */
 final class ClusterStatus {
     private final StringBuilder text = new StringBuilder();
@@ -18,20 +20,26 @@ final class ClusterStatus {
 
     static String of(Topology topology) {
         var status = new ClusterStatus();
+        var diagnosis = new Diagnosis(topology);
         status.line(
-                "cluster id=%s version=%d self=%s shards=%d",
+                "cluster id=%s version=%d self=%s shards=%d health=%s ready=%d",
                 topology.clusterId(),
                 topology.version(),
                 topology.self(),
-                topology.shards().size());
+                topology.shards().size(),
+                diagnosis.verdict().label(),
+                diagnosis.whyNotReady(topology.self()) == null ? 1 : 0);
         topology.members().forEach(status::member);
         topology.shards().forEach(status::shard);
+        for (Warning warning : diagnosis.warnings()) {
+            status.line("warning kind=%s %s", warning.kind().label(), warning.text());
+        }
         return status.text.toString();
     }
 
     private void member(Member member) {
         line(
-                "member id=%s host=%s port=%d raft_port=%d reachable=%d leaving=%d headroom_bytes=%d clock_offset_ms=%d",
+                "member id=%s host=%s port=%d raft_port=%d reachable=%d leaving=%d headroom_bytes=%d clock_offset_ms=%d zone=%s stopping=%d fsync_ms=%d unreached=%s",
                 member.id(),
                 member.address().host(),
                 member.address().port(),
@@ -39,7 +47,11 @@ final class ClusterStatus {
                 member.isReachable() ? 1 : 0,
                 member.isLeaving() ? 1 : 0,
                 member.headroomBytes(),
-                member.clockOffsetMillis());
+                member.clockOffsetMillis(),
+                member.zone(),
+                member.isStopping() ? 1 : 0,
+                member.fsyncMillis(),
+                String.join(",", member.unreached()));
     }
 
     private void shard(Shard shard) {
@@ -54,14 +66,15 @@ final class ClusterStatus {
                 String.join(",", shard.assigned()));
         for (Copy copy : shard.copies()) {
             line(
-                    "copy shard=%d member=%s role=%s applied=%d lag=%d bytes=%d snapshot_bytes=%d",
+                    "copy shard=%d member=%s role=%s applied=%d lag=%d bytes=%d snapshot_bytes=%d current=%d",
                     shard.index(),
                     copy.member(),
                     CommandDescriptions.label(copy.role()),
                     copy.appliedIndex(),
                     copy.lag(),
                     copy.bytes(),
-                    copy.snapshotBytes());
+                    copy.snapshotBytes(),
+                    copy.isCurrent() ? 1 : 0);
         }
     }
 

@@ -78,7 +78,7 @@ public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
      */
     private static List<String> commandsOf(String uri) {
         return switch (uri.split("\\?", 2)[0]) {
-            case "/health", "/health/leader" -> List.of();
+            case "/health", "/health/leader", "/health/ready" -> List.of();
             case "/metrics" -> List.of("INFO");
             default -> List.of("INFO", "SLOWLOG GET");
         };

@@ -1,5 +1,7 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.health.Warning;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Topology;
@@ -26,7 +28,7 @@ final class ClusterMetrics implements AutoCloseable {
         count("members", "Nodes of the cluster", topology -> topology.members().stream());
         count(
                 "reachable.members",
-                "Nodes that have reported recently, including this one",
+                "Nodes that answer this one, including itself",
                 topology -> topology.members().stream().filter(Member::isReachable));
         count("shards", "Shards of the cluster", topology -> topology.shards().stream());
         count(
@@ -37,6 +39,21 @@ final class ClusterMetrics implements AutoCloseable {
                 "unsettled.shards",
                 "Shards whose replicas or leader are not where they are assigned",
                 topology -> topology.shards().stream().filter(shard -> !shard.isSettled()));
+        String self = cluster.topology().self();
+        Gauge.builder(
+                        "logkv.cluster.healthy",
+                        () -> diagnose().verdict() == Diagnosis.Verdict.HEALTHY ? 1 : 0)
+                .description("1 if there is no warning, so that any one node may stop")
+                .register(registry);
+        Gauge.builder("logkv.cluster.ready", () -> diagnose().whyNotReady(self) == null ? 1 : 0)
+                .description("1 if this node's replicas vote and have caught up")
+                .register(registry);
+        for (Warning.Kind kind : Warning.Kind.values()) {
+            Gauge.builder("logkv.cluster.warnings", () -> diagnose().count(kind))
+                    .description("The warnings of 'logkv cluster status'")
+                    .tag("kind", kind.label())
+                    .register(registry);
+        }
     }
 
     /** Makes the replicas' meters those of the given ones. */
@@ -60,6 +77,10 @@ final class ClusterMetrics implements AutoCloseable {
     @Override
     public void close() {
         update(List.of());
+    }
+
+    private Diagnosis diagnose() {
+        return new Diagnosis(cluster.topology());
     }
 
     private void count(String name, String description, Function<Topology, Stream<?>> items) {

@@ -2,7 +2,9 @@ package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
 import dev.logkv.Stats;
+import dev.logkv.server.health.Diagnosis;
 import dev.logkv.server.spi.Topology;
+import dev.logkv.server.spi.Topology.Member;
 import dev.logkv.server.spi.Topology.Shard;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -69,7 +71,7 @@ final class Health {
     }
 
     /**
-     * Checks that this server works. A full disk, corrupt files and shards without a leader are
+     * Checks that this server works. A full disk, corrupt files and the cluster's warnings are
      * reported with status 200: the server still serves other requests, and a restart would fix
      * none.
      */
@@ -80,7 +82,23 @@ final class Health {
         }
         var text = new StringBuilder("ok");
         findings.remarks().forEach(remark -> text.append("; ").append(remark));
+        Topology current = topology.get();
+        Diagnosis diagnosis = current == null ? null : new Diagnosis(current);
+        if (diagnosis != null && diagnosis.verdict() == Diagnosis.Verdict.DEGRADED) {
+            text.append(
+                    diagnosis.warnings().stream()
+                            .map(warning -> warning.kind().label())
+                            .distinct()
+                            .collect(Collectors.joining(", ", "; the cluster is degraded (", ")")));
+        }
         return Page.text(HttpResponseStatus.OK, text.toString());
+    }
+
+    /** Checks that this server works, and that its replicas have caught up. */
+    Page checkReady() {
+        Topology current = topology.get();
+        String reason = current == null ? null : new Diagnosis(current).whyNotReady(current.self());
+        return reason == null ? check() : unavailable(reason);
     }
 
     Findings examine() {
@@ -91,6 +109,11 @@ final class Health {
         if (silentSeconds >= STUCK_SECONDS) {
             return Findings.failed(
                     "the event loop has been stuck for " + silentSeconds + " seconds");
+        }
+        Topology current = topology.get();
+        Member self = current == null ? null : current.member(current.self());
+        if (self != null && self.hasHungDisk()) {
+            return Findings.failed("this node's disk hangs");
         }
         boolean isFull = false;
         int corruptFiles = 0;
@@ -104,7 +127,7 @@ final class Health {
                 isFull |= store.headroomBytes() == 0;
                 corruptFiles += stats.corruptFiles().size();
             } catch (IllegalStateException closed) {
-                if (topology.get() == null) {
+                if (current == null) {
                     throw closed; // only a replica's store is closed while the server runs
                 }
             }
@@ -116,7 +139,6 @@ final class Health {
         if (corruptFiles > 0) {
             remarks.add("corrupt files: " + corruptFiles);
         }
-        Topology current = topology.get();
         String leaderless =
                 current == null ? "" : indexes(current.shards(), shard -> shard.leader() == null);
         if (!leaderless.isEmpty()) {
@@ -151,7 +173,7 @@ final class Health {
         return others.isEmpty() ? health : unavailable("this node does not lead shard " + others);
     }
 
-    static String indexes(List<Shard> shards, Predicate<Shard> filter) {
+    private static String indexes(List<Shard> shards, Predicate<Shard> filter) {
         return shards.stream()
                 .filter(filter)
                 .map(shard -> Integer.toString(shard.index()))

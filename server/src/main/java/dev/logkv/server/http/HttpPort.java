@@ -76,6 +76,8 @@ public final class HttpPort implements AutoCloseable {
                         status::document,
                         "/health",
                         _ -> health.check(),
+                        "/health/ready",
+                        _ -> health.checkReady(),
                         "/health/leader",
                         health::checkLeader,
                         "/metrics",

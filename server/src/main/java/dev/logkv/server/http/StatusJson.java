@@ -126,6 +126,8 @@ final class StatusJson {
         json.writeStringProperty("address", member.address().forClients());
         json.writeBooleanProperty("reachable", member.isReachable());
         json.writeBooleanProperty("leaving", member.isLeaving());
+        json.writeStringProperty("zone", member.zone());
+        count("fsync_millis", member.isReachable() ? member.fsyncMillis() : -1);
         count("headroom_bytes", member.isReachable() ? member.headroomBytes() : -1);
     }
 
@@ -142,6 +144,7 @@ final class StatusJson {
     private void replica(Copy copy) {
         json.writeStringProperty("member", copy.member());
         json.writeStringProperty("role", name(copy.role()));
+        json.writeBooleanProperty("current", copy.isCurrent());
         count("lag", copy.appliedIndex() < 0 ? -1 : copy.lag());
         count("bytes", copy.bytes());
         count("snapshot_bytes", copy.snapshotBytes());

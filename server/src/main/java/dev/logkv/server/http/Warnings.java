@@ -2,24 +2,18 @@ package dev.logkv.server.http;
 
 import dev.logkv.Stats;
 import dev.logkv.Stats.TaskStats;
+import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.health.Warning;
 import dev.logkv.server.spi.Topology;
-import dev.logkv.server.spi.Topology.Copy;
-import dev.logkv.server.spi.Topology.Member;
-import dev.logkv.server.spi.Topology.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Finds what needs an operator's attention although the {@link Health} check passes. */
 final class Warnings {
 
     /** Shorter stalls and delays occur in normal operation. */
     private static final double WAIT_SECONDS_MIN = 1;
-
-    /** A follower that keeps up is behind only by the entries that are in flight. */
-    private static final long LAG_ENTRIES_MIN = 1_000;
 
     /** The headroom is low below this fraction of the stores' size. */
     private static final double HEADROOM_FRACTION_MIN = 0.1;
@@ -55,51 +49,13 @@ final class Warnings {
         return warnings;
     }
 
+    /** Omits missing leaders, which {@link Health} reports. */
     static List<String> ofCluster(Topology topology) {
-        return Stream.concat(
-                        topology.members().stream()
-                                .filter(member -> !member.isReachable())
-                                .map(member -> name(member) + " is unreachable"),
-                        topology.members().stream()
-                                .filter(Member::isReachable)
-                                .flatMap(member -> ofMember(topology, member).stream()))
-                .toList();
-    }
-
-    private static List<String> ofMember(Topology topology, Member member) {
-        var warnings = new ArrayList<String>();
-        if (member.headroomBytes() == 0 && !member.id().equals(topology.self())) {
-            warnings.add(name(member) + " has a full disk");
-        }
-        addShards(
-                warnings,
-                topology,
-                member,
-                "has no running replica of",
-                copy -> copy.role() == Role.DOWN);
-        addShards(warnings, topology, member, "is copying", copy -> copy.role() == Role.COPYING);
-        addShards(
-                warnings,
-                topology,
-                member,
-                "lags behind on",
-                copy -> copy.role() == Role.FOLLOWER && copy.lag() >= LAG_ENTRIES_MIN);
-        return warnings;
-    }
-
-    private static void addShards(
-            List<String> warnings,
-            Topology topology,
-            Member member,
-            String verb,
-            Predicate<Copy> condition) {
-        Predicate<Copy> matches = condition.and(copy -> copy.member().equals(member.id()));
-        String shards =
-                Health.indexes(
-                        topology.shards(), shard -> shard.copies().stream().anyMatch(matches));
-        if (!shards.isEmpty()) {
-            warnings.add(name(member) + " " + verb + " shard " + shards);
-        }
+        return new Diagnosis(topology)
+                .warnings().stream()
+                        .filter(warning -> warning.kind() != Warning.Kind.LEADER)
+                        .map(Warning::text)
+                        .toList();
     }
 
     private static void addWait(List<String> warnings, String what, double seconds) {
@@ -121,9 +77,5 @@ final class Warnings {
                 + task.name()
                 + "' is failing: "
                 + task.lastFailure().orElse(task.state());
-    }
-
-    private static String name(Member member) {
-        return "node " + member.address().forClients();
     }
 }

@@ -95,6 +95,10 @@ public record Topology(
                     0,
                     List.of());
         }
+
+        public boolean hasHungDisk() {
+            return fsyncMillis >= HUNG_FSYNC_MILLIS;
+        }
     }
 
     /**
@@ -149,6 +153,11 @@ public record Topology(
                     bytes,
                     snapshotBytes,
                     role == Role.LEADER || role == Role.FOLLOWER);
+        }
+
+        /** Returns whether it runs and has a vote. */
+        public boolean votes() {
+            return role == Role.LEADER || role == Role.FOLLOWER;
         }
     }
 

@@ -51,12 +51,13 @@ class ClusterCommandsTest {
         cluster.setLeader(1, null);
 
         assertThat(run("CLUSTER STATUS").lines())
-                .hasSize(1 + 3 + 2 + 6)
+                .hasSize(1 + 3 + 2 + 6 + 1)
                 .contains(
-                        "cluster id=00000000-0000-0001-0000-000000000002 version=2 self=A shards=2",
-                        "member id=B host=127.0.0.1 port=7001 raft_port=17001 reachable=1 leaving=0 headroom_bytes=1073741824 clock_offset_ms=0",
+                        "cluster id=00000000-0000-0001-0000-000000000002 version=2 self=A shards=2 health=unavailable ready=0",
+                        "member id=B host=127.0.0.1 port=7001 raft_port=17001 reachable=1 leaving=0 headroom_bytes=1073741824 clock_offset_ms=0 zone= stopping=0 fsync_ms=0 unreached=",
                         "shard index=1 first_slot=8192 last_slot=16383 term=1 leader=- settled=1 assigned=A,B,C",
-                        "copy shard=0 member=A role=leader applied=1 lag=0 bytes=0 snapshot_bytes=0");
+                        "copy shard=0 member=A role=leader applied=1 lag=0 bytes=0 snapshot_bytes=0 current=1",
+                        "warning kind=leader shard 1 has no leader (an election needs a majority of the replicas)");
     }
 
     @Test
@@ -68,6 +69,8 @@ class ClusterCommandsTest {
         assertThat(run("CLUSTER REBALANCE")).isEqualTo("nil");
         assertThat(run("CLUSTER REMOVE " + OTHER)).isEqualTo("+OK");
         assertThat(run("CLUSTER REMOVE x")).isEqualTo("-ERR no such member");
+        assertThat(run("CLUSTER MOVELEADER 4294967296 " + OTHER))
+                .isEqualTo("-ERR the cluster has no shard 4294967296");
         assertThat(run("WAIT 2 0")).isEqualTo(":1");
         assertThat(run("ASKING")).isEqualTo("+OK");
         assertThat(run("READONLY")).isEqualTo("+OK");

@@ -122,8 +122,7 @@ class BrowserTest {
             open(node);
             awaitText("#slow", "kkk");
 
-            assertThat(text("#verdict"))
-                    .contains("Degraded", "Node 127.0.0.1:7002 is unreachable.");
+            assertThat(text("#verdict")).contains("Degraded", "Node 127.0.0.1:7002 is unreachable");
             assertThat(text("#members")).contains("Unreachable");
             assertThat(text("#shards")).contains("Replica down", "127.0.0.1:7002 down, lag 12");
             for (int width : List.of(1280, 800, 360)) {

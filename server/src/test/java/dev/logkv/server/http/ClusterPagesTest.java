@@ -36,6 +36,27 @@ class ClusterPagesTest {
     }
 
     @Test
+    void ready_dependsOnThisNode_andHealthOnAll() throws IOException {
+        assertThat(get("/health/ready")).isEqualTo("200 ok");
+        assertThat(get("/metrics").lines()).contains("logkv_cluster_healthy 1.0");
+
+        cluster.setTopology(Outage.of(cluster.topology(), FakeCluster.THIRD));
+        assertThat(get("/health/ready"))
+                .isEqualTo(get("/health"))
+                .isEqualTo("200 ok; the cluster is degraded (unreachable, replicas)");
+        assertThat(get("/metrics").lines())
+                .contains(
+                        "logkv_cluster_healthy 0.0",
+                        "logkv_cluster_ready 1.0",
+                        "logkv_cluster_warnings{kind=\"unreachable\"} 1.0",
+                        "logkv_cluster_warnings{kind=\"disk\"} 0.0");
+
+        cluster.setLeader(1, null);
+        assertThat(get("/health/ready")).isEqualTo("503 this node has not caught up on shard 1");
+        assertThat(get("/metrics").lines()).contains("logkv_cluster_ready 0.0");
+    }
+
+    @Test
     void metrics_asReplicasComeAndGo_haveTheirShardsSeries() throws IOException {
         cluster.setLeader(1, null);
         assertThat(get("/metrics").lines())

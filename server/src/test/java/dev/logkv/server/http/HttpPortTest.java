@@ -76,7 +76,7 @@ class HttpPortTest {
     void otherRequests_getTheirStatus() throws IOException {
         assertThat(get("/assets/../health"))
                 .startsWith("HTTP/1.1 404")
-                .contains("/health, /health/leader, /metrics");
+                .contains("/health, /health/leader, /health/ready, /metrics");
         assertThat(exchange("POST /health HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"))
                 .startsWith("HTTP/1.1 405")
                 .contains("allow: GET, HEAD");
@@ -135,6 +135,7 @@ class HttpPortTest {
         for (String line :
                 List.of(
                         "probe:pw /health/leader?shard=0 200",
+                        "probe:pw /health/ready 200",
                         "probe:x /health 401",
                         "other:pw /health 401",
                         "probe:pw /metrics 403",

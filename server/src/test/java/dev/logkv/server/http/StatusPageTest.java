@@ -112,8 +112,11 @@ class StatusPageTest {
             assertThat(status.get("verdict").getAsString()).isEqualTo("degraded");
             assertThat(status.getAsJsonArray("warnings"))
                     .map(JsonElement::getAsString)
-                    .containsExactly("node 127.0.0.1:7002 is unreachable");
-            assertThat(status.get("cluster").toString()).contains("\"role\":\"down\",\"lag\":12,");
+                    .containsExactly(
+                            "node 127.0.0.1:7002 is unreachable (start it or remove it)",
+                            "shards 0, 1 have fewer than three working replicas, so one more failure interrupts service");
+            assertThat(status.get("cluster").toString())
+                    .contains("\"role\":\"down\",\"current\":false,\"lag\":12,");
 
             cluster.setLeader(1, null);
             assertThat(status(node).toString())

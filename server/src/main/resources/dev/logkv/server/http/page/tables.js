@@ -35,9 +35,11 @@ function showMembers({ self, members, shards }) {
     ['Node', 'key', (member) => withRemark(member.address, member.id === self ? 'this node' : '')],
     ['State', 'state', memberState],
     ['ID', 'code', (member) => member.id.slice(0, 8)],
+    ...(members.some(({ zone }) => zone) ? [['Zone', 'address', ({ zone }) => zone || format.UNKNOWN]] : []),
     ['Leads', 'number', ({ id }) => countShards((shard) => shard.leader === id)],
     ['Replicas', 'number', ({ id }) => countShards((shard) => shard.replicas.some(({ member }) => member === id))],
     ['Disk headroom', 'number', (member) => format.bytes(member.headroom_bytes)],
+    ['Fsync', 'number', ({ fsync_millis: millis }) => (millis == null ? format.UNKNOWN : `${format.count(millis)} ms`)],
   ], members));
 }
 
@@ -73,10 +75,13 @@ function shardState(shard) {
   if (shard.replicas.some(({ role }) => role === 'down')) {
     return ['degraded', 'Replica down'];
   }
+  if (shard.replicas.some(({ role, current }) => role === 'follower' && !current)) {
+    return ['degraded', 'Replica behind'];
+  }
   return shard.settled ? ['healthy', 'Settled'] : ['degraded', 'Moving'];
 }
 
-function replicaState({ role, lag, bytes, snapshot_bytes: snapshotBytes }) {
+function replicaState({ role, current, lag, bytes, snapshot_bytes: snapshotBytes }) {
   const behind = `lag ${format.count(lag)}`;
   switch (role) {
     case 'down':
@@ -86,7 +91,7 @@ function replicaState({ role, lag, bytes, snapshot_bytes: snapshotBytes }) {
     case 'learner':
       return element('span.muted', `learner, ${behind}`);
     default:
-      return element('span.muted', behind);
+      return current ? element('span.muted', behind) : element('span.alert', `not caught up, ${behind}`);
   }
 }
 
