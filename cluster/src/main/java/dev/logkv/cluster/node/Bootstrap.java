@@ -1,5 +1,6 @@
 package dev.logkv.cluster.node;
 
+import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * again. Between those rounds there was thus an instant at which no peer had a cluster or was about
  * to get one.
  *
+ * <p>A cluster may also live on in nodes that are not listed. They keep asking all members for
+ * reports, so the founder first listens for such a request. A single peer never founds, because the
+ * loss of one disk would then be enough for a second cluster.
+ *
  * <p>The founder writes a {@link Charter} that names the peers by their ids, and each starts from
  * it. A node keeps its id through restarts, so only the loss of a disk costs the new cluster a
  * vote. A node that the charter does not name joins like any other.
@@ -37,6 +43,12 @@ final class Bootstrap {
     /** How often the peers are asked, in pauses of {@link RetryException#pause}. */
     private static final int PAUSES = 2;
 
+    // How long the founder listens after its start, and after each request from a cluster.
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Request(UUID cluster, long nanos) {}
+
     private final NodeDirectory directory;
     private final NodeSettings node;
     private final NodeSettings.Bootstrap given;
@@ -44,6 +56,9 @@ final class Bootstrap {
     private final String id;
     private final Problems problems;
     private final String intent;
+    private final NodeClock clock;
+    private final long startNanos;
+    private volatile @Nullable Request lastRequest;
 
     Bootstrap(
             NodeDirectory directory,
@@ -57,6 +72,8 @@ final class Bootstrap {
         this.given = given;
         this.network = network;
         this.id = id;
+        this.clock = clock;
+        startNanos = clock.nanos();
         problems = new Problems(clock);
         intent =
                 given.peers().stream()
@@ -70,6 +87,7 @@ final class Bootstrap {
     Identity run() throws IOException {
         directory.becomeCandidate(id);
         announce(Hello.State.EMPTY);
+        network.serve(PeerNetwork.Method.REPORT, (request, _) -> refuse(request));
         Map<NodeAddress, Hello> last = Map.of();
         while (!Thread.currentThread().isInterrupted()) {
             var silences = new ArrayList<String>();
@@ -129,8 +147,10 @@ final class Bootstrap {
                             + String.join("; ", silences));
         }
         answers.forEach(this::checkIntent);
+        checkMayFound();
         boolean founds =
                 isRepeated
+                        && clock.nanos() - startNanos >= START_NANOS
                         && own.equals(List.of(given.peers().getFirst()))
                         && answers.values().stream()
                                 .allMatch(hello -> hello.state() == Hello.State.EMPTY);
@@ -151,6 +171,25 @@ final class Bootstrap {
                                 + String.join("; ", silences)
                                 + "); "
                                 + advice);
+    }
+
+    private void refuse(Decoder report) {
+        lastRequest = new Request(report.getUuid(), clock.nanos());
+        throw new RetryException("the node has an empty directory, and waits to join");
+    }
+
+    private void checkMayFound() {
+        if (given.peers().size() == 1) {
+            throw new RetryException(
+                    "a single peer founds none; list all of the first nodes, or start it once with --cluster-init");
+        }
+        Request request = lastRequest;
+        if (request != null && clock.nanos() - request.nanos() < REQUEST_NANOS) {
+            throw new RetryException(
+                    "no peer has one, but the cluster "
+                            + request.cluster()
+                            + " still has a member at this address; add one of its running nodes to the peers, or stop them all");
+        }
     }
 
     private void checkIntent(NodeAddress peer, Hello hello) {

@@ -9,7 +9,8 @@
  * last, and until it exists the same command can be repeated. The id in it is random, so a node
  * that has lost its disk returns as a stranger and never as a voter that has forgotten its votes.
  * {@code StoreAdoption} and {@code Recovery} change existing data, so each first writes a file that
- * keeps the directory from being opened in the old way.
+ * keeps the directory from being opened in the old way. {@code Bootstrap} argues why peers found
+ * only one cluster.
  *
  * <h2>Running</h2>
  *
@@ -36,6 +37,7 @@
  *   <li>gRPC's threads answer other nodes and receive their replies. They update the reports and
  *       clocks, and adopt placements, which {@code ClusterNode} serializes and stores before it
  *       publishes them.
+ *   <li>{@code logkv-cluster-disk} times an fsync every second.
  *   <li>{@code logkv-shard-N} runs each replica; see {@link dev.logkv.cluster.replica}.
  * </ul>
  *

@@ -15,7 +15,7 @@
  * reader may see a placement that is newer or older than the reports.
  *
  * <p>Time is the exception, because a leader's clock decides which keys expire, and Raft cannot
- * check it. {@link Clocks} compares it with the other nodes' clocks, and a node that is outvoted
- * runs no rounds.
+ * check it. {@link Clocks} compares it with the other nodes' clocks, and a leader that is outvoted
+ * uses their time until it can hand over.
  */
 package dev.logkv.cluster.placement;

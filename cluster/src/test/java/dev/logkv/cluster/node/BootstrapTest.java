@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Identity;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.placement.Planner;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Topology;
@@ -18,7 +20,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,7 @@ class BootstrapTest {
             try {
                 disturb(new Random(seed * 0x9E3779B97F4A7C15L));
                 nodes.forEach(this::start);
+                TestNode.await(() -> !skipListening());
                 assertFormsOneCluster();
             } finally {
                 for (TestNode node : nodes) {
@@ -72,10 +77,56 @@ class BootstrapTest {
         System.out.println(counts);
     }
 
+    @Test
+    void peers_allEmptyWhileAnUnlistedMemberRuns_foundNothing() throws Exception {
+        try (var cluster = new TestCluster(root.resolve("old"), 1)) {
+            TestNode member = cluster.leader(0);
+            nodes = List.of(new TestNode(root.resolve("a")), new TestNode(root.resolve("b")));
+            var planner = new Planner(member.view().placement(), _ -> true);
+            nodes.forEach(node -> planner.join(Identity.newId(), node.address, ""));
+            member.cluster().adopt(planner.result());
+
+            assertWaitsBecause("still has a member at this address");
+        }
+    }
+
+    @Test
+    void peer_thatIsAlone_foundsNothing() throws Exception {
+        nodes = List.of(new TestNode(root));
+
+        assertWaitsBecause("a single peer founds none");
+    }
+
+    private void assertWaitsBecause(String reason) throws Exception {
+        Logger log = Logger.getLogger(Problems.LOG.getName());
+        var said = new CompletableFuture<Boolean>();
+        log.setFilter(line -> !line.getMessage().contains(reason) || said.complete(true));
+        try {
+            nodes.forEach(this::start);
+            TestNode.await(() -> said.isDone() || nodes.getFirst().isRunning());
+            assertThat(clusters()).isEmpty();
+        } finally {
+            log.setFilter(null);
+            for (TestNode node : nodes) {
+                kill(node);
+            }
+        }
+    }
+
+    /** Shortens the founder's wait for requests. Returns false once there is a cluster. */
+    private boolean skipListening() {
+        if (nodes.stream().anyMatch(node -> has(node, "identity"))) {
+            return false;
+        }
+        nodes.forEach(node -> node.skip(Duration.ofSeconds(10)));
+        return true;
+    }
+
     private void disturb(Random random) throws Exception {
         nodes.stream().filter(_ -> random.nextInt(4) > 0).forEach(this::start);
         for (int step = 0; step < STEPS; step++) {
             LockSupport.parkNanos(random.nextLong(STEP_MAX.toNanos()));
+            skipListening();
             TestNode node = nodes.get(random.nextInt(nodes.size()));
             int action = random.nextInt(8);
             if (action < 2) {
