@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
                     + " pending replies, fsyncs the store and exits with 0. The log goes to standard"
                     + " error.",
             "Commands that only read, such as get, scan, stats and backup, work beside the server.",
-            "With --cluster-init or --join, DIR becomes a node of a cluster, and keeps its host and"
+            "With --cluster-peers, --cluster-init or --join, DIR becomes a node of a cluster, and"
+                    + " keeps its host and"
                     + " ports from then on. SIGTERM first hands its shards over to other nodes. See"
                     + " also 'logkv cluster'.",
             "The heap is at most a quarter of the machine's or container's memory, and the limits"
@@ -35,8 +36,8 @@ import picocli.CommandLine.Spec;
             "  logkv serve data --port 6380 --sync --http-port 9121",
             "  logkv serve data --bind 0.0.0.0 --password-file password.txt",
             "  LOGKV_JAVA_OPTIONS=-Xmx2g logkv serve data",
-            "  logkv serve node1 --port 7001 --cluster-init",
-            "  logkv serve node2 --port 7002 --join 127.0.0.1:7001"
+            "  logkv serve node1 --port 7001 --cluster-peers \\",
+            "      127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"
         })
 public final class ServeCommand implements Callable<Integer> {
 
