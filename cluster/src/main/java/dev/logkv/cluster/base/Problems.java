@@ -27,6 +27,11 @@ public final class Problems {
         }
     }
 
+    /** Logs a rare event without waiting for the log, which may be on a disk that hangs. */
+    public static void logLater(Level level, String message) {
+        Thread.ofVirtual().start(() -> LOG.log(level, message));
+    }
+
     public static void info(String message) {
         LOG.log(Level.INFO, message);
     }

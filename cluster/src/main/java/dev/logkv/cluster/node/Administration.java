@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,16 +133,22 @@ final class Administration {
         adopter.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
         changeIfNeeded(this::tidy);
         var repair = new AtomicReference<@Nullable String>();
+        Predicate<String> isLost = id -> view.progress().silentMillis(id) >= repairAfter.toMillis();
         changeIfNeeded(
-                planner ->
-                        repair.set(
-                                planner.repair(
-                                        id ->
-                                                view.progress().silentMillis(id)
-                                                        >= repairAfter.toMillis())));
+                planner -> repair.set(planner.repair(isLost, this::roomBytes, this::shardBytes)));
         if (repair.get() != null) {
             Problems.LOG.log(System.Logger.Level.WARNING, repair.get());
         }
+    }
+
+    private long roomBytes(String id) {
+        Report report = view.reports().recent(id);
+        return report == null ? 0 : report.headroomBytes() - ShardReplica.RESERVE_BYTES;
+    }
+
+    private long shardBytes(int shard) {
+        Reports.Leader leader = view.reports().leader(shard);
+        return leader == null ? Long.MAX_VALUE : leader.copy().bytes();
     }
 
     /** Records the members' zones and format, and drops those that have left. */
@@ -149,7 +156,7 @@ final class Administration {
         Placement placement = view.placement();
         int format = Encoder.FORMAT;
         for (Placement.Member member : placement.members()) {
-            Report report = view.reports().last(member.id());
+            Report report = view.reports().recent(member.id());
             format = Math.min(format, report == null ? 1 : report.formatMax());
             if (report != null) {
                 planner.setZone(member.id(), report.details().zone());

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * to get one.
  *
  * <p>A cluster may also live on in nodes that are not listed. They keep asking all members for
- * reports, so the founder first listens for such a request. A single peer never founds, because the
- * loss of one disk would then be enough for a second cluster.
+ * reports, so the founder first waits, and a peer that gets such a request does not answer as
+ * empty. A single peer never founds, because the loss of one disk would then be enough for a second
+ * cluster.
  *
  * <p>The founder writes a {@link Charter} that names the peers by their ids, and each starts from
  * it. A node keeps its id through restarts, so only the loss of a disk costs the new cluster a
@@ -100,7 +101,7 @@ final class Bootstrap {
             } catch (RetryException e) {
                 problems.warn("waiting for the cluster: " + e.getMessage());
             }
-            announce(Hello.State.EMPTY);
+            announce(recentRequest() == null ? Hello.State.EMPTY : Hello.State.JOINING);
             last = answers;
             for (int i = 0; i < PAUSES; i++) {
                 RetryException.pause();
@@ -131,10 +132,12 @@ final class Bootstrap {
                 answers.keySet().stream()
                         .filter(peer -> Objects.requireNonNull(answers.get(peer)).id().equals(id))
                         .toList();
-        if (own.size() > 1) {
-            throw new IllegalStateException(
-                    "the peers name this node twice, as "
-                            + own.stream().map(NodeAddress::forClients).toList());
+        checkDistinct(answers);
+        if (given.isFallbackGiven() && !own.isEmpty() && !own.getFirst().equals(given.fallback())) {
+            network.disconnect(own.getFirst().forNodes());
+            throw new RetryException(
+                    "the peers name this node %s@%s; give the same to --advertise, or omit that"
+                            .formatted(own.getFirst().forClients(), own.getFirst().raftPort()));
         }
         var members = new LinkedHashMap<>(answers);
         members.values().removeIf(hello -> hello.state() != Hello.State.MEMBER);
@@ -183,13 +186,34 @@ final class Bootstrap {
             throw new RetryException(
                     "a single peer founds none; list all of the first nodes, or start it once with --cluster-init");
         }
-        Request request = lastRequest;
-        if (request != null && clock.nanos() - request.nanos() < REQUEST_NANOS) {
+        Request request = recentRequest();
+        if (request != null) {
             throw new RetryException(
                     "no peer has one, but the cluster "
                             + request.cluster()
                             + " still has a member at this address; add one of its running nodes to the peers, or stop them all");
         }
+    }
+
+    private @Nullable Request recentRequest() {
+        Request request = lastRequest;
+        return request != null && clock.nanos() - request.nanos() < REQUEST_NANOS ? request : null;
+    }
+
+    /** A name may have resolved to an address that another node has now. */
+    private void checkDistinct(Map<NodeAddress, Hello> answers) {
+        var seen = new LinkedHashMap<String, NodeAddress>();
+        answers.forEach(
+                (peer, hello) -> {
+                    NodeAddress twin = hello.id().isEmpty() ? null : seen.put(hello.id(), peer);
+                    if (twin != null) {
+                        network.disconnect(twin.forNodes());
+                        network.disconnect(peer.forNodes());
+                        throw new RetryException(
+                                "the peers %s and %s are the same node"
+                                        .formatted(twin.forClients(), peer.forClients()));
+                    }
+                });
     }
 
     private void checkIntent(NodeAddress peer, Hello hello) {
@@ -201,9 +225,6 @@ final class Bootstrap {
     }
 
     private Identity found(Map<NodeAddress, Hello> peers) throws IOException {
-        if (peers.values().stream().map(Hello::id).distinct().count() < peers.size()) {
-            throw new RetryException("the peers name one node twice");
-        }
         var founder = new Identity(UUID.randomUUID(), id, given.peers().getFirst());
         var planner =
                 new Planner(Placement.ofFounder(founder, given.shards(), Map.of()), _ -> true);

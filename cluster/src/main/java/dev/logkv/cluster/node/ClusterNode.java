@@ -56,6 +56,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** An older topology, as after a pause or from a blocked tick, must not look healthy. */
+    private static final long TOPOLOGY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     private final NodeDirectory directory;
     private final PeerNetwork network;
     private final NodeClock clock;
@@ -85,6 +88,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     private volatile @Nullable Observer observer;
     private volatile Topology topology;
+    private volatile long topologyNanos;
 
     // The thread of the ticks only.
     private long exchangedNanos;
@@ -125,6 +129,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         view.reports().add(report());
         view.reports().setAnswers(view.id(), true);
         topology = TopologyView.of(view, this::replica);
+        topologyNanos = clock.nanos();
     }
 
     @Override
@@ -150,7 +155,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     @Override
     public Topology topology() {
-        return topology;
+        return clock.nanos() - topologyNanos < TOPOLOGY_NANOS_MAX
+                ? topology
+                : TopologyView.withoutProofs(topology);
     }
 
     @Override
@@ -342,12 +349,14 @@ final class ClusterNode implements Cluster, ReplicaListener {
         Topology before = topology;
         Topology after = TopologyView.of(view, this::replica);
         topology = after;
+        topologyNanos = clock.nanos();
         boolean hasNewLeader = false;
         for (Topology.Shard shard : after.shards()) {
             if (!Objects.equals(shard.leader(), before.shards().get(shard.index()).leader())) {
                 hasNewLeader = true;
                 if (view.id().equals(shard.leader())) {
-                    Problems.info(
+                    Problems.logLater(
+                            Level.INFO,
                             "shard " + shard.index() + ": this node leads in term " + shard.term());
                 }
             }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -61,19 +62,28 @@ final class DiskProbe implements AutoCloseable {
         }
     }
 
-    /** The file is overwritten in place, which also works on a full disk. */
+    /**
+     * The file is overwritten in place, which mostly works on a full disk too, and is no failure
+     * there.
+     */
     private void probe() {
         byte[] content = content().getBytes(StandardCharsets.US_ASCII);
+        boolean hasFailed = false;
         view.fsyncs().begin();
         try (var out =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             out.write(ByteBuffer.wrap(content));
             out.truncate(content.length).force(false);
         } catch (IOException e) {
+            hasFailed = true;
             problems.warn("cannot write " + file + ": " + Problems.rootMessage(e));
         } finally {
             usableBytes = file.resolveSibling(".").toFile().getUsableSpace();
-            view.fsyncs().end();
+            view.fsyncs()
+                    .end(
+                            hasFailed
+                                    && (usableBytes > 0
+                                            || !Files.isWritable(file.resolveSibling("."))));
         }
     }
 

@@ -25,7 +25,7 @@ record Hello(
     /** On the wire: never reorder. */
     enum State {
         EMPTY,
-        /** It may become a member without asking again, so no other cluster may be founded. */
+        /** It may become a member without asking again, or a cluster still contacts it. */
         JOINING,
         MEMBER
     }

@@ -39,6 +39,40 @@ final class TopologyView {
                 placement.settings());
     }
 
+    /** Returns a topology in which no replica counts as current. */
+    static Topology withoutProofs(Topology old) {
+        return new Topology(
+                old.clusterId(),
+                old.version(),
+                old.self(),
+                old.members(),
+                old.shards().stream().map(TopologyView::withoutProofs).toList(),
+                old.settings());
+    }
+
+    private static Topology.Shard withoutProofs(Topology.Shard old) {
+        return new Topology.Shard(
+                old.index(),
+                old.firstSlot(),
+                old.lastSlot(),
+                old.term(),
+                old.leader(),
+                old.assigned(),
+                old.copies().stream().map(TopologyView::withoutProof).toList(),
+                old.isSettled());
+    }
+
+    private static Topology.Copy withoutProof(Topology.Copy old) {
+        return new Topology.Copy(
+                old.member(),
+                old.role(),
+                old.appliedIndex(),
+                old.lag(),
+                old.bytes(),
+                old.snapshotBytes(),
+                false);
+    }
+
     private Topology.Member member(Placement.Member member) {
         Report report = reports.last(member.id());
         return new Topology.Member(

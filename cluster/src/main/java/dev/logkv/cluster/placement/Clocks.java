@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,13 +61,12 @@ public final class Clocks {
     /**
      * Returns the time at a current reading of this node's clock, or null if no other clock has
      * been seen yet. It is that of most clocks. If they disagree, it continues the last time on
-     * which they agreed. If they never have, it is the earliest that is possible, so that keys
-     * expire late rather than early.
+     * which they agreed. If they never have, it is the earliest, so that keys expire late rather
+     * than early.
      *
-     * @param pastMillis a time that is known to have passed
      * @param isAlone whether to trust the reading if no other clock is known
      */
-    public @Nullable Time time(long millis, long pastMillis, boolean isAlone) {
+    public @Nullable Time time(long millis, boolean isAlone) {
         long own = baseOf(millis);
         if (bases.isEmpty() && isAlone) {
             return new Time(millis, true, true);
@@ -85,18 +83,8 @@ public final class Clocks {
         if (bases.isEmpty()) {
             return null;
         }
-        long[] times =
-                LongStream.concat(LongStream.of(own), bases.values().stream().mapToLong(b -> b))
-                        .map(base -> millis + base - own)
-                        .sorted()
-                        .toArray();
         return new Time(
-                LongStream.of(times)
-                        .filter(time -> time >= pastMillis - TOLERANCE_MILLIS)
-                        .findFirst()
-                        .orElse(times[0]),
-                false,
-                false);
+                millis + bases.values().stream().reduce(own, Math::min) - own, false, false);
     }
 
     /** Returns the base of a clock with which most agree, preferably this node's; or null. */

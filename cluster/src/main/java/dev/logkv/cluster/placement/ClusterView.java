@@ -58,7 +58,7 @@ public final class ClusterView {
 
     /** Returns false if the other clocks do not confirm this node's. */
     public boolean trustsClock() {
-        Clocks.Time time = clocks.time(clock.millis(), 0, true);
+        Clocks.Time time = clocks.time(clock.millis(), true);
         return time != null && time.isOwn();
     }
 

@@ -1,6 +1,7 @@
 package dev.logkv.cluster.placement;
 
 import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.server.spi.Topology;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,9 @@ public final class FsyncLatency {
         begunNanos = clock.nanos();
     }
 
-    public synchronized void end() {
-        recentMillis[next] = waitedMillis();
+    /** Ends an fsync. One that has failed counts like one that hangs. */
+    public synchronized void end(boolean hasFailed) {
+        recentMillis[next] = hasFailed ? Topology.Member.HUNG_FSYNC_MILLIS : waitedMillis();
         next = (next + 1) % recentMillis.length;
         begunNanos = null;
     }

@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,21 +122,37 @@ public final class Planner {
     /**
      * Gives the replicas of one lost member to spare ones, unless replicas are still being copied.
      * It remains a member. Returns a description, or null if nothing can be done.
+     *
+     * @param roomBytes how much more a member can store. A full one would stop its shards' writes
      */
-    public @Nullable String repair(Predicate<String> isLost) {
+    public @Nullable String repair(
+            Predicate<String> isLost,
+            ToLongFunction<String> roomBytes,
+            IntToLongFunction shardBytes) {
         if (IntStream.range(0, replicas.size()).anyMatch(this::isCopying)) {
             return null;
         }
         for (String lost : active().stream().filter(isLost).toList()) {
             var repaired = new ArrayList<Integer>();
+            var taken = new HashMap<String, Long>();
             for (int shard = 0; shard < replicas.size(); shard++) {
                 List<String> assigned = replicas.get(shard);
-                Optional<String> spare = candidate(assigned, lost).filter(isReachable);
+                long bytes = shardBytes.applyAsLong(shard);
+                Optional<String> spare =
+                        candidates(assigned, lost)
+                                .filter(isReachable)
+                                .filter(
+                                        id ->
+                                                roomBytes.applyAsLong(id)
+                                                                - taken.getOrDefault(id, 0L)
+                                                        > bytes)
+                                .findFirst();
                 if (assigned.contains(lost)
                         && spare.isPresent()
                         && hasMajority(voters.apply(shard))) {
                     assigned.remove(lost);
                     assigned.add(spare.get());
+                    taken.merge(spare.get(), bytes, Long::sum);
                     repaired.add(shard);
                 }
             }
@@ -211,19 +230,13 @@ public final class Planner {
     }
 
     private boolean hasMajority(List<String> ids) {
-        return 2
-                        * ids.stream()
-                                .filter(
-                                        id ->
-                                                isReachable.test(id)
-                                                        && members.stream()
-                                                                .anyMatch(
-                                                                        member ->
-                                                                                member.id()
-                                                                                        .equals(
-                                                                                                id)))
-                                .count()
-                > ids.size();
+        long working =
+                members.stream()
+                        .map(Placement.Member::id)
+                        .filter(ids::contains)
+                        .filter(isReachable)
+                        .count();
+        return 2 * working > ids.size();
     }
 
     private boolean isCopying(int shard) {
@@ -270,9 +283,13 @@ public final class Planner {
 
     /** Returns the best member to add to a shard: a running one, in another zone, and idle. */
     private Optional<String> candidate(List<String> assigned, @Nullable String replaced) {
+        return candidates(assigned, replaced).findFirst();
+    }
+
+    private Stream<String> candidates(List<String> assigned, @Nullable String replaced) {
         return active().stream()
                 .filter(id -> !assigned.contains(id))
-                .min(
+                .sorted(
                         Comparator.comparing((String id) -> !isReachable.test(id))
                                 .thenComparingLong(id -> neighbors(id, assigned, replaced))
                                 .thenComparingLong(this::replicaCount));

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,6 @@ public final class Progress {
         var present = new HashSet<Key>();
         for (Placement.Member member : placement.members()) {
             String id = member.id();
-            silentNanos.put(
-                    id, reports.servesAny(id) ? 0 : silentNanos.getOrDefault(id, 0L) + step);
             Report report = reports.last(id);
             if (report == null) {
                 continue;
@@ -67,6 +66,14 @@ public final class Progress {
             }
         }
         proofs.keySet().retainAll(present);
+        for (Placement.Member member : placement.members()) {
+            if (!reports.servesAny(member.id())) {
+                silentNanos.merge(member.id(), step, Long::sum);
+            } else if (silentNanos.containsKey(member.id())
+                    && hasRecovered(member.id(), placement)) {
+                silentNanos.remove(member.id());
+            }
+        }
         silentNanos.keySet().removeIf(id -> placement.member(id) == null);
     }
 
@@ -89,9 +96,20 @@ public final class Progress {
                 : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(clock.nanos() - proven));
     }
 
-    /** Returns for how long no node has reached a member, or its disk has hung. */
+    /**
+     * Returns for how long no node has reached a member, or its disk has hung, since it last caught
+     * up; or 0 while it answers. The outages of a node that crashes at each start thus add up.
+     */
     public synchronized long silentMillis(String id) {
-        return TimeUnit.NANOSECONDS.toMillis(silentNanos.getOrDefault(id, 0L));
+        return reports.servesAny(id)
+                ? 0
+                : TimeUnit.NANOSECONDS.toMillis(silentNanos.getOrDefault(id, 0L));
+    }
+
+    private boolean hasRecovered(String id, Placement placement) {
+        return IntStream.range(0, placement.replicas().size())
+                .filter(shard -> placement.replicas().get(shard).contains(id))
+                .allMatch(shard -> isCurrent(id, shard));
     }
 
     private void advance(Key key, long applied, long goal, long now) {

@@ -18,6 +18,10 @@ final class ElectionTimeout {
 
     /** Sets it for the groups that start later, and for those that await their first election. */
     static void set(RaftProperties properties, long millis) {
+        if (max(millis).compareTo(RaftServerConfigKeys.Rpc.timeoutMax(properties, null)) > 0) {
+            RaftServerConfigKeys.Rpc.setTimeoutMax(
+                    properties, max(millis)); // never below the minimum
+        }
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min(millis));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max(millis));
     }

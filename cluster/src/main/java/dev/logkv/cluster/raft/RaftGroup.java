@@ -122,9 +122,12 @@ public final class RaftGroup {
 
     /** Sets the least time for which this member waits for a leader, and for votes. */
     public void setElectionTimeout(long millis) {
-        if (millis != division.properties().minRpcTimeoutMs()) {
-            ElectionTimeout.set(division.properties(), millis);
-            ElectionTimeout.set(server.getProperties(), millis);
+        long current = division.properties().minRpcTimeoutMs();
+        // Ratis may combine an old minimum with a new maximum, so the ranges must overlap.
+        long next = Math.max(millis, current * 2 / 3);
+        if (next != current) {
+            ElectionTimeout.set(division.properties(), next);
+            ElectionTimeout.set(server.getProperties(), next);
         }
     }
 
@@ -242,7 +245,11 @@ public final class RaftGroup {
 
     /** Returns the index of the first entry in this member's log. */
     public long startIndex() {
-        return division.getRaftLog().getStartIndex();
+        try {
+            return division.getRaftLog().getStartIndex();
+        } catch (IndexOutOfBoundsException _) { // its last closed segment was purged meanwhile
+            return division.getRaftLog().getStartIndex();
+        }
     }
 
     /** Returns the index up to which the log knows that the state machine is durable. */

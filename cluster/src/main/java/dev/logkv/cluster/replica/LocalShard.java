@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Whatever is wrong with a store, the remedy is the same: it is replaced by a snapshot from
  * another replica, and the group is restarted on that. A new replica is one whose store is missing.
- * The old store is deleted only when the new one is durable and verified; a crash between that and
- * the rename leaves a missing store, and so leads to another copy.
+ * The old store is deleted only when the new one is durable, and its first complete pass verified;
+ * a crash between that and the rename leaves a missing store, and so leads to another copy.
  *
  * <p>A replica is deleted only when it is no longer assigned, and a leader reports a committed
  * configuration without it that is at least as new as its own. Until then the shard may need its
@@ -345,7 +345,7 @@ public final class LocalShard {
                         "the leader's log has moved past it, so the newer files follow");
             }
         } catch (IOException | RuntimeException e) {
-            if (copying.index() >= 0) {
+            if (copying.index() >= 0 || copying.equals(unfinished)) {
                 clearedIndex = isCleared() ? clearedIndex : copying.index();
                 failedCopies = copying.hasAdvanced() ? 0 : failedCopies + 1;
                 nextCopyNanos =

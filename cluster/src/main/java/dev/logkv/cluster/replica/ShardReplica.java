@@ -142,9 +142,7 @@ public final class ShardReplica implements Replica {
 
     /** Returns the time at a reading of the node's clock, or null unless it may run rounds. */
     Clocks.@Nullable Time servedTime(long nodeMillis) {
-        return !isSuspended && leads()
-                ? view.clocks().time(nodeMillis, appliedMillis(), group.hasOneVoter())
-                : null;
+        return !isSuspended && leads() ? view.clocks().time(nodeMillis, group.hasOneVoter()) : null;
     }
 
     /** Returns whether it was elected, and waits for an entry to be applied. */

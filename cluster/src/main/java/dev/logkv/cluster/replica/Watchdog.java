@@ -96,7 +96,7 @@ final class Watchdog {
         } else if (TimeUnit.NANOSECONDS.toMillis(clock.nanos() - progressNanos) >= limitMillis) {
             progressNanos = clock.nanos();
             replica.group().stepDown();
-            Problems.LOG.log(
+            Problems.logLater(
                     Level.WARNING,
                     "shard "
                             + replica.shard()

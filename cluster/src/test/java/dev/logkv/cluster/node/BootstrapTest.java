@@ -47,6 +47,7 @@ class BootstrapTest {
     private final Map<TestNode, Thread> starting = new HashMap<>();
     private final Map<String, Integer> counts = new HashMap<>();
     private List<TestNode> nodes = List.of();
+    private NodeAddress advertised;
 
     @Test
     void peers_startedKilledAndWipedInAnyOrder_formOneCluster() throws Exception {
@@ -83,10 +84,21 @@ class BootstrapTest {
             TestNode member = cluster.leader(0);
             nodes = List.of(new TestNode(root.resolve("a")), new TestNode(root.resolve("b")));
             var planner = new Planner(member.view().placement(), _ -> true);
-            nodes.forEach(node -> planner.join(Identity.newId(), node.address, ""));
+            planner.join(Identity.newId(), nodes.getLast().address, "");
             member.cluster().adopt(planner.result());
 
-            assertWaitsBecause("still has a member at this address");
+            assertWaitsBecause(
+                    "still has a member at this address",
+                    () ->
+                            TestNode.await(
+                                    () ->
+                                            Hello.of(
+                                                                    member.peers().network(),
+                                                                    nodes.getLast()
+                                                                            .address
+                                                                            .forNodes())
+                                                            .state()
+                                                    == Hello.State.JOINING));
         }
     }
 
@@ -94,10 +106,18 @@ class BootstrapTest {
     void peer_thatIsAlone_foundsNothing() throws Exception {
         nodes = List.of(new TestNode(root));
 
-        assertWaitsBecause("a single peer founds none");
+        assertWaitsBecause("a single peer founds none", () -> {});
     }
 
-    private void assertWaitsBecause(String reason) throws Exception {
+    @Test
+    void peer_advertisedOtherwiseThanListed_recordsNeither() throws Exception {
+        nodes = List.of(new TestNode(root));
+        advertised = new NodeAddress("localhost", 1, 2);
+
+        assertWaitsBecause("give the same to --advertise", () -> {});
+    }
+
+    private void assertWaitsBecause(String reason, Runnable check) throws Exception {
         Logger log = Logger.getLogger(Problems.LOG.getName());
         var said = new CompletableFuture<Boolean>();
         log.setFilter(line -> !line.getMessage().contains(reason) || said.complete(true));
@@ -105,6 +125,7 @@ class BootstrapTest {
             nodes.forEach(this::start);
             TestNode.await(() -> said.isDone() || nodes.getFirst().isRunning());
             assertThat(clusters()).isEmpty();
+            check.run();
         } finally {
             log.setFilter(null);
             for (TestNode node : nodes) {
@@ -225,7 +246,9 @@ class BootstrapTest {
         Runnable run =
                 () -> {
                     try {
-                        node.start(new NodeSettings.Bootstrap(peers, SHARDS, null, false));
+                        node.start(
+                                new NodeSettings.Bootstrap(
+                                        peers, SHARDS, advertised, advertised != null));
                     } catch (RuntimeException e) {
                         System.out.println("a start has ended: " + e);
                     }

@@ -59,18 +59,17 @@ class ClocksTest {
     }
 
     @Test
-    void time_tieSinceTheStart_isTheEarliestThatHasNotPassed() {
+    void time_tieSinceTheStart_isTheEarliest() {
         clocks.add("a", NOW - HOUR, 0);
 
         assertThat(time(NOW)).isEqualTo(new Clocks.Time(NOW - HOUR, false, false));
-        assertThat(clocks.time(NOW, NOW - 5_000, false))
-                .isEqualTo(new Clocks.Time(NOW, false, false));
-        assertThat(clocks.time(NOW, NOW + HOUR, false).millis()).isEqualTo(NOW - HOUR);
+        clocks.add("a", NOW + HOUR, 0);
+        assertThat(time(NOW - 3_000)).isEqualTo(new Clocks.Time(NOW - 3_000, false, false));
     }
 
     @Test
     void time_noOtherClock_needsAnEarlierAgreementUnlessAlone() {
-        assertThat(clocks.time(NOW + HOUR, 0, true).millis()).isEqualTo(NOW + HOUR);
+        assertThat(clocks.time(NOW + HOUR, true).millis()).isEqualTo(NOW + HOUR);
         assertThat(time(NOW)).isNull();
 
         clocks.add("a", NOW, 0);
@@ -81,6 +80,6 @@ class ClocksTest {
     }
 
     private Clocks.Time time(long millis) {
-        return clocks.time(millis, Long.MIN_VALUE / 2, false);
+        return clocks.time(millis, false);
     }
 }

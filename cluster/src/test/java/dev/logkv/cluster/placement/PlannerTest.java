@@ -130,7 +130,9 @@ class PlannerTest {
                 .hasMessageContaining("may need the vote of host1");
         assertThatThrownBy(() -> apply(planner -> planner.remove("n2")))
                 .hasMessageContaining("may need the vote of host2");
-        assertThat(new Planner(placement, id -> !down.contains(id)).repair(down::contains))
+        assertThat(
+                        new Planner(placement, id -> !down.contains(id))
+                                .repair(down::contains, _ -> 100, _ -> 1))
                 .isNull();
     }
 
@@ -167,18 +169,32 @@ class PlannerTest {
     void repair_lostMember_needsASpareAndNoCopyInProgress() {
         grow(2, 3);
         down.add("n1");
-        assertThat(new Planner(placement, id -> !down.contains(id)).repair(down::contains))
+        assertThat(
+                        new Planner(placement, id -> !down.contains(id))
+                                .repair(down::contains, _ -> 100, _ -> 1))
                 .isNull();
         apply(planner -> planner.join("n3", address(3), ""));
         assertThat(
                         new Planner(placement, id -> !down.contains(id), _ -> List.of("n0"))
-                                .repair(down::contains))
+                                .repair(down::contains, _ -> 100, _ -> 1))
                 .isNull();
 
-        apply(planner -> planner.repair(down::contains));
+        apply(planner -> planner.repair(down::contains, _ -> 100, _ -> 1));
 
         assertThat(placement.replicas()).map(Set::copyOf).containsOnly(Set.of("n0", "n2", "n3"));
         assertThat(placement.member("n1").isLeaving()).isFalse();
+    }
+
+    @Test
+    void repair_sparesWithLittleRoom_getOnlyWhatFits() {
+        grow(2, 5);
+        down.add("n1");
+
+        apply(planner -> planner.repair(down::contains, id -> id.equals("n3") ? 0 : 15, _ -> 10));
+
+        assertThat(placement.replicas())
+                .map(Set::copyOf)
+                .containsExactly(Set.of("n0", "n2", "n4"), Set.of("n0", "n1", "n2"));
     }
 
     @Test

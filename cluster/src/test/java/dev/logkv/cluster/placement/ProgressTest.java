@@ -98,10 +98,32 @@ class ProgressTest {
         assertThat(view.mayLead()).isFalse();
     }
 
+    @Test
+    void fsyncs_thatFailAtOnce_countAsHanging() {
+        view.fsyncs().end(true);
+        view.fsyncs().end(true);
+
+        assertThat(view.fsyncs().millis()).isEqualTo(5_000);
+    }
+
+    @Test
+    void silentMillis_nodeAnswersBetweenCrashesButNeverCatchesUp_addsUp() {
+        unreached = List.of("follower");
+        leaderless = List.of(0);
+        for (int crash = 1; crash <= 3; crash++) {
+            view.reports().setAnswers("follower", true);
+            second(7, 0);
+            assertThat(view.progress().silentMillis("follower")).isZero();
+            view.reports().setAnswers("follower", false);
+            second(7, 0);
+            assertThat(view.progress().silentMillis("follower")).isEqualTo(crash * 1_000);
+        }
+    }
+
     private void fsync(long millis) {
         view.fsyncs().begin();
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
-        view.fsyncs().end();
+        view.fsyncs().end(false);
     }
 
     private boolean isCurrent() {

@@ -169,7 +169,7 @@ public final class Diagnosis {
     private void checkDisk(Member member) {
         String disk = "the disk of " + member.address().forClients();
         if (member.hasHungDisk()) {
-            add(Kind.DISK, disk + " hangs: an fsync takes 5 s or more");
+            add(Kind.DISK, disk + " hangs: an fsync fails, or takes 5 s or more");
         } else if (member.fsyncMillis() >= Member.SLOW_FSYNC_MILLIS) {
             add(Kind.DISK, disk + " is slow: an fsync takes 0.5 s or more");
         }

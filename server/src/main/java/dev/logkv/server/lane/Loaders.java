@@ -267,9 +267,9 @@ final class Loaders {
                     load.onEnd.run();
                 }
             }
-            flush();
         } finally {
             continueAfterPoll();
+            flush();
         }
     }
 

@@ -14,7 +14,7 @@ public interface Cluster extends AutoCloseable {
     /** Starts the replicas. It is called once. */
     void start(Observer observer);
 
-    /** Returns what this node currently knows, which may be stale. This is a field read. */
+    /** Returns what this node currently knows, which may be stale. This is cheap. */
     Topology topology();
 
     /** Sends a message to the observers of all other nodes, at most once and in order. */
