@@ -5,6 +5,7 @@ import dev.logkv.Range;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
@@ -41,18 +42,23 @@ final class Deliveries {
      *
      * @param end its end in the client's output
      * @param request the number of the client's last request at that time
+     * @param millis when the commit ended, which may be long after the time of its round
      */
     private record Sent(Client client, long end, long request, long millis) {
         boolean isConfirmed(long now) {
-            return client.output().hasSent(end)
-                    && (client.session().requestNumber() > request
-                            || Math.abs(now - millis) >= CONFIRM_MILLIS);
+            return hasContinued()
+                    || (client.output().hasSent(end) && Math.abs(now - millis) >= CONFIRM_MILLIS);
+        }
+
+        boolean hasContinued() {
+            return client.output().hasSent(end) && client.session().requestNumber() > request;
         }
     }
 
     private final Lane lane;
     private final Keyspace keyspace;
     private final Parking parking;
+    private final WallClock clock;
     private final long roundBytesMax;
 
     // Both have the keys of receipts.
@@ -64,9 +70,10 @@ final class Deliveries {
 
     private boolean needsScan = true;
 
-    Deliveries(Lane lane, Parking parking, long roundBytesMax) {
+    Deliveries(Lane lane, Parking parking, WallClock clock, long roundBytesMax) {
         this.lane = lane;
         this.parking = parking;
+        this.clock = clock;
         this.roundBytesMax = roundBytesMax;
         keyspace = lane.keyspace();
     }
@@ -95,13 +102,17 @@ final class Deliveries {
             undelivered.add(key);
         } else {
             long end = client.output().writtenBytes();
-            sent.put(key, new Sent(client, end, client.session().requestNumber(), keyspace.now()));
+            long now = clock.read(System.nanoTime());
+            sent.put(key, new Sent(client, end, client.session().requestNumber(), now));
         }
     }
 
-    /** Learns that the store may have other receipts than this lane knows. */
+    /**
+     * Learns that the store may have other receipts than this lane knows. Silence confirms nothing
+     * then, since the client's attempt to store the element may have failed.
+     */
     void distrust() {
-        sent.values().removeIf(reply -> !reply.isConfirmed(keyspace.now()));
+        sent.values().removeIf(reply -> !reply.hasContinued());
         needsScan = true;
     }
 
@@ -135,7 +146,7 @@ final class Deliveries {
         List<Bytes> delivered = new ArrayList<>();
         sent.forEach(
                 (key, reply) -> {
-                    if (reply.isConfirmed(keyspace.now())) {
+                    if (reply.isConfirmed(clock.lastMillis())) {
                         delivered.add(key);
                     }
                 });

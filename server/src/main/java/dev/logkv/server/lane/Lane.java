@@ -166,7 +166,9 @@ public final class Lane implements Owner {
                         roundBytesMax);
         sweep = new ExpirySweep(this, dispatcher, parking, failures, roundBytesMax);
         deliveries =
-                isSentinel && home != null ? new Deliveries(this, parking, roundBytesMax) : null;
+                isSentinel && home != null
+                        ? new Deliveries(this, parking, clock, roundBytesMax)
+                        : null;
     }
 
     /**

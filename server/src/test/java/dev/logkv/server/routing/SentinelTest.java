@@ -9,16 +9,19 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -180,6 +183,50 @@ class SentinelTest {
         node.client().runUntil("LLEN queue", _ -> !hasReceipt());
         node.replica(0).setLeading(true);
         node.expect("LLEN queue", ":0");
+    }
+
+    @Test
+    void blockingPop_withASlowCommit_leavesItsClientTheFullTime() throws Exception {
+        node.run("RPUSH queue a");
+        node.replica(0).holdNextCommit();
+        RespClient worker = node.send("BRPOP queue 0");
+        HeldCommit commit = node.replica(0).awaitCommit();
+        node.advance(500);
+        commit.succeed();
+        assertThat(worker.read()).isEqualTo("[queue, a]");
+        node.expect("LLEN queue", ":0");
+
+        node.replica(0).setLeading(true);
+        node.expect("LRANGE queue 0 -1", "[a]");
+    }
+
+    /** The failed round may also have had the write by which the client stored the element. */
+    @Test
+    void blockingPop_ofASilentClient_isUndoneIfItsFinalCommitFails() throws Exception {
+        node.run("RPUSH queue a");
+        node.connect().run("BRPOP queue 0");
+        node.replica(0).holdNextCommit();
+        node.advance(500);
+        node.send("HSET unacked tag a");
+        node.replica(0).awaitCommit().fail(true);
+
+        node.expect("LRANGE queue 0 -1", "[a]");
+    }
+
+    @Test
+    void restrictedUser_withTheDocumentedRules_findsAndVerifiesThePrimary(@TempDir Path directory)
+            throws IOException {
+        Path file =
+                AclFiles.write(
+                        directory,
+                        "user app on #(pw) +sentinel +subscribe &+switch-master +role +info");
+        node.restart(1, options -> options.sentinelName("jobs").aclFile(file));
+        node.expect("AUTH app pw", "+OK");
+
+        node.expect(ADDRESS, "[127.0.0.1, 7000]");
+        assertThat(node.run("ROLE")).startsWith("[master");
+        assertThat(node.run("INFO")).contains("role:master");
+        assertThat(node.run("SUBSCRIBE +switch-master")).startsWith("[subscribe");
     }
 
     @Test
