@@ -1,0 +1,84 @@
+package dev.logkv.tests.cluster.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.tests.cluster.harness.ClusterClient;
+import dev.logkv.tests.cluster.harness.Connection;
+import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.tests.cluster.harness.TestCluster;
+import dev.logkv.tests.cluster.harness.TestNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Clients that read and overwrite random keys in turn, without a pause. */
+final class FullLoad implements AutoCloseable {
+    /** Such values stay in tables, so compactions keep replacing the files that a copy has. */
+    static final int VALUE_BYTES = 900;
+
+    private static final int CLIENTS = Integer.getInteger("logkv.copy.clients", 16);
+    private static final int FILL_BATCH = 1_000;
+
+    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
+    private final LongAdder requests = new LongAdder();
+    private volatile boolean isRunning = true;
+
+    /** Starts the clients, on keys that {@link #fill} has written. */
+    FullLoad(TestCluster cluster, int keys) {
+        for (int i = 0; i < CLIENTS; i++) {
+            var random = new SplittableRandom(i);
+            clients.add(
+                    CompletableFuture.runAsync(
+                            () -> run(cluster, keys, random), Thread.ofPlatform().daemon()::start));
+        }
+    }
+
+    static void fill(TestNode node, int keys) {
+        var random = new SplittableRandom(-1);
+        try (Connection connection = node.connect()) {
+            for (int first = 0; first < keys; first += FILL_BATCH) {
+                var command = new ArrayList<Object>(List.of("MSET"));
+                for (int key = first; key < Math.min(keys, first + FILL_BATCH); key++) {
+                    command.add(key);
+                    command.add(value(random));
+                }
+                assertThat(connection.call(command.toArray())).hasToString("+OK");
+            }
+        }
+    }
+
+    /** Returns the number of answered requests, or throws what has stopped a client. */
+    long requests() {
+        clients.stream().filter(Future::isDone).forEach(CompletableFuture::join);
+        return requests.sum();
+    }
+
+    @Override
+    public void close() {
+        isRunning = false;
+        clients.forEach(CompletableFuture::join);
+    }
+
+    private void run(TestCluster cluster, int keys, SplittableRandom random) {
+        try (ClusterClient client = cluster.newClient()) {
+            while (isRunning) {
+                Reply written = client.call("SET", random.nextInt(keys), value(random));
+                if (!written.errorCode()
+                        .equals("UNKNOWN")) { // a busy machine can cause an election
+                    assertThat(written).hasToString("+OK");
+                }
+                assertThat(client.call("GET", random.nextInt(keys)).text()).hasSize(VALUE_BYTES);
+                requests.add(2);
+            }
+        }
+    }
+
+    private static byte[] value(SplittableRandom random) {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        return value;
+    }
+}
