@@ -44,7 +44,7 @@ final class DiskFaults {
         stage.note("wipe " + node);
         node.wipe();
         stage.outlast();
-        node.join(stage.pick(stage.cluster().runningNodes()));
+        stage.join(node);
     }
 
     /**

@@ -16,6 +16,7 @@ enum Fault {
     PAUSE_FOLLOWERS(ProcessFaults::pauseFollowers),
     CLOCK_FORWARD(stage -> ProcessFaults.jumpClock(stage, 1)),
     CLOCK_BACK(stage -> ProcessFaults.jumpClock(stage, -1)),
+    CLOCK_AT_BOOT(ProcessFaults::bootWithWrongClock),
     ISOLATE(NetworkFaults::isolate),
     BRIDGE(NetworkFaults::bridge),
     ONE_WAY(NetworkFaults::oneWay),
@@ -23,8 +24,19 @@ enum Fault {
     WIPE(DiskFaults::wipe),
     LOSE_TAIL(DiskFaults::loseTail),
     CORRUPT(DiskFaults::corrupt),
+    HUNG_LEADER(FsyncFaults::hangLeader),
+    HUNG_FOLLOWER(FsyncFaults::hangFollower),
+    SLOW_DISK(FsyncFaults::slowOne),
+    SLOW_DISKS(FsyncFaults::slowAll),
+    EMPTY_VOLUMES(AddressFaults::emptyVolumes),
+    REUSED_ADDRESS(AddressFaults::reuse),
+    FOREIGN_NODE(AddressFaults::foreignNode),
+    BAD_JOIN(AddressFaults::badJoin),
     JOIN(MembershipFaults::join),
     REMOVE(MembershipFaults::remove),
+    CANCEL_REMOVAL(MembershipFaults::cancelRemoval),
+    REPAIR(MembershipFaults::repair),
+    MOVE_LEADER(MembershipFaults::moveLeader),
     REBALANCE(MembershipFaults::rebalance);
 
     @SuppressWarnings("ImmutableEnumChecker") // a stateless function

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.tests.cluster.harness.NodeMain;
 import dev.logkv.tests.cluster.harness.TestCluster;
+import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.HistoryChecker;
 import dev.logkv.tests.cluster.history.Operation;
 import dev.logkv.tests.cluster.history.Violation;
@@ -40,7 +41,16 @@ final class FaultRun implements AutoCloseable {
         this.cluster = cluster;
         workload = new Workload(cluster, seed);
         int shards = cluster.awaitSettled().shards().size();
-        stage = new Stage(cluster, shards, workload, new Random(seed), sandbox, this::journal);
+        stage =
+                new Stage(
+                        cluster,
+                        shards,
+                        workload,
+                        new Random(seed),
+                        sandbox,
+                        this::journal,
+                        summary);
+        workload.writeLongLivedKeys();
     }
 
     /**
@@ -54,7 +64,7 @@ final class FaultRun implements AutoCloseable {
         var sandbox = new Sandbox();
         try (var cluster = new TestCluster(sandbox::newHost)) {
             try {
-                cluster.start(NODES, Integer.parseInt(arguments[1]));
+                cluster.startAsPeers(NODES, Integer.parseInt(arguments[1]));
                 try (var run = new FaultRun(cluster, sandbox, seed)) {
                     if (faults.size() >= CACHE_FAULTS_MIN) {
                         cluster.cacheStartup(cluster.nodes().getFirst(), run::warmUp);
@@ -77,11 +87,14 @@ final class FaultRun implements AutoCloseable {
                         .isEmpty();
                 assertThat(workload.surprises()).as("unexpected errors").isEmpty();
                 assertThat(cluster.assertEqualDigests()).isEqualTo(3 * stage.shards());
+                workload.assertLongLivedKeysExist();
                 System.out.println("checked " + end + " of " + faults.size() + " faults");
             }
             workload.assertFinishedPhasesUnchanged();
+            assertThat(summary.late()).as("long outages despite a healthy majority").isEmpty();
         } catch (RuntimeException | Error e) {
             stage.note("failed: " + e);
+            cluster.runningNodes().forEach(this::describe);
             write("history.txt", workload.operations().stream().map(Operation::toString).toList());
             throw e;
         } finally {
@@ -94,13 +107,19 @@ final class FaultRun implements AutoCloseable {
         workload.start();
         stage.awaitProgress();
         for (Fault fault : faults) {
-            stage.note("fault " + (summary.faults() + 1) + ": " + fault);
+            stage.note("fault " + summary.begin(fault) + ": " + fault);
             fault.inject(stage);
             long healed = System.nanoTime();
             stage.awaitProgress();
-            summary.add(fault, Duration.ofNanos(System.nanoTime() - healed));
+            summary.addRecovery(Duration.ofNanos(System.nanoTime() - healed));
             stage.note("writes have resumed");
+            if (stage.isThorough() && stage.random().nextInt(4) == 0) {
+                HealthCheck.afterFault(stage);
+            }
             cluster.awaitSettled();
+        }
+        if (stage.isThorough()) {
+            HealthCheck.awaitHealthy(stage);
         }
         stage.note("end of the phase");
         List<Operation> history = workload.finish();
@@ -116,6 +135,16 @@ final class FaultRun implements AutoCloseable {
     private void warmUp() {
         cluster.awaitSettled();
         assertThat(runPhase(List.of())).isEmpty();
+    }
+
+    /** Puts a node's threads into its log, and its status into the journal. */
+    private void describe(TestNode node) {
+        try {
+            node.dumpThreads();
+            stage.note(node + " says:\n" + node.status());
+        } catch (UncheckedIOException | AssertionError e) {
+            stage.note(node + " gives no status: " + e.getMessage());
+        }
     }
 
     private void journal(String line) {

@@ -17,12 +17,16 @@ final class NetworkFaults {
     }
 
     static void isolate(Stage stage, TestNode node) {
+        isolate(stage, node, stage::outlast);
+    }
+
+    static void isolate(Stage stage, TestNode node, Runnable meanwhile) {
         stage.note("isolate " + node);
         for (TestNode other : othersThan(stage, node)) {
             stage.sandbox().dropPackets(node, other);
             stage.sandbox().dropPackets(other, node);
         }
-        stage.outlast();
+        meanwhile.run();
         heal(stage);
     }
 
@@ -32,8 +36,7 @@ final class NetworkFaults {
         stage.note("separate " + replicas.getFirst() + " from " + replicas.getLast());
         stage.sandbox().dropPackets(replicas.getFirst(), replicas.getLast());
         stage.sandbox().dropPackets(replicas.getLast(), replicas.getFirst());
-        stage.holdLonger();
-        stage.outlast();
+        stage.outlastLonger();
         heal(stage);
     }
 
@@ -54,8 +57,7 @@ final class NetworkFaults {
         for (TestNode other : othersThan(stage, node)) {
             cut.accept(isOutgoing ? node : other, isOutgoing ? other : node);
         }
-        stage.holdLonger();
-        stage.outlast();
+        stage.outlastLonger();
         heal(stage);
     }
 

@@ -65,6 +65,39 @@ final class ProcessFaults {
         node.setClockOffset(Duration.ZERO);
     }
 
+    /**
+     * A shard's leader boots with a wrong clock while one follower is down. In half of the cases
+     * all nodes boot, so that none remembers the time. Of three nodes, no two clocks then agree.
+     */
+    static void bootWithWrongClock(Stage stage) {
+        List<TestNode> replicas = stage.replicas(stage.anyShard());
+        TestNode node = replicas.getFirst();
+        TestNode absent = replicas.getLast();
+        List<TestNode> booting =
+                stage.random().nextBoolean() ? stage.runningExcept(absent) : List.of(node);
+        Duration offset = Duration.ofDays(stage.pick(List.of(30, 3_000, -3_000)));
+        stage.note(
+                "SIGKILL "
+                        + absent
+                        + " and "
+                        + booting
+                        + "; move the clock of "
+                        + node
+                        + " by "
+                        + offset);
+        absent.kill();
+        booting.forEach(TestNode::kill);
+        node.setClockOffset(offset);
+        stage.restart(booting);
+        stage.awaitProgress();
+        stage.workload().assertLongLivedKeysExist();
+        stage.restart(List.of(absent));
+        stage.awaitProgress();
+        node.setClockOffset(Duration.ZERO);
+        // Until then, the next wrong clock could form a majority with the last reading of this one.
+        HealthCheck.awaitHealthy(stage);
+    }
+
     static void kill(Stage stage, List<TestNode> nodes) {
         stage.note("SIGKILL " + nodes);
         nodes.forEach(TestNode::kill);

@@ -6,8 +6,12 @@ import dev.logkv.tests.cluster.harness.Programs;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * Gives each node a network namespace on a bridge, a small tmpfs and a certificate. It runs in a
  * JVM that was started under {@link #UNSHARE}, so it changes nothing outside, and everything
- * vanishes with that JVM. It needs Linux, util-linux, iproute2, nftables and OpenSSL 3.
+ * vanishes with that JVM. It needs Linux, util-linux, iproute2, nftables, OpenSSL 3 and a C
+ * compiler.
  */
 final class Sandbox {
     static final List<String> UNSHARE =
@@ -31,9 +36,16 @@ final class Sandbox {
     /** The nodes are 10.77.0.2 and up; the clients are 10.77.0.1. */
     private static final String SUBNET = "10.77.";
 
+    /** An address on the bridge that no host has. */
+    static final String UNUSED_ADDRESS = SUBNET + "255.254";
+
+    /** So short that repairs also begin during other faults. */
+    private static final Duration REPAIR_AFTER = Duration.ofSeconds(7);
+
     private static final int PORT = 7000;
     private static final long DISK_BYTES = 2L << 30;
     private static final Path RUN = Path.of("/run");
+    private static final Path SLOW_FSYNC = RUN.resolve("slow-fsync.so");
     private static final String RULES = "bridge faults forward";
 
     private int hosts;
@@ -55,6 +67,11 @@ final class Sandbox {
         run("nft add table bridge faults");
         run("nft add chain " + RULES + " { type filter hook forward priority 0 ; }");
         certify("authority", "");
+        Path source = RUN.resolve("slow-fsync.c");
+        try (InputStream in = Sandbox.class.getResourceAsStream("slow-fsync.c")) {
+            Files.copy(in, source);
+        }
+        run("cc -shared -fPIC -o " + SLOW_FSYNC + " " + source);
     }
 
     /** Creates the host of a node, whose disk is mounted at a path. */
@@ -69,21 +86,31 @@ final class Sandbox {
         run(enter + " ip link set eth0 up");
         run(enter + " ip link set lo up");
         Programs.run("mount", "--mkdir", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "tmpfs", disk);
-        certify(
-                name,
-                " -CA %s -CAkey %s -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:%s"
-                        .formatted(certificate("authority"), key("authority"), address));
-        String tls = certificate(name) + "," + key(name) + "," + certificate("authority");
+        String tls = issue(name, "IP:" + address);
+        String preload =
+                " env LD_PRELOAD=" + SLOW_FSYNC + " FSYNC_DELAY_FILE=" + delayFile(address);
         return new Host(
                 address,
                 PORT,
                 disk.resolve("node"),
-                List.of(enter.split(" ")),
-                Map.of("password", "faults", "clusterTls", tls),
+                List.of((enter + preload).split(" ")),
+                Map.of(
+                        "password",
+                        "faults",
+                        "clusterTls",
+                        tls,
+                        "repairAfter",
+                        REPAIR_AFTER.toString()),
                 () -> {
                     Programs.run("umount", disk);
                     run("ip netns delete " + name);
                 });
+    }
+
+    /** Makes a node advertise another host, with a certificate that names it. */
+    void advertise(TestNode node, String host) {
+        String kind = host.matches("(\\d{1,3}\\.){3}\\d{1,3}") ? "IP:" : "DNS:";
+        node.set("advertise", host).set("clusterTls", issue(node.toString(), kind + host));
     }
 
     /** Drops everything that one node sends to another. */
@@ -111,6 +138,19 @@ final class Sandbox {
         resize(node, DISK_BYTES);
     }
 
+    /** Sets how long each fsync of a node takes, including those that have begun. */
+    void delayFsyncs(TestNode node, Duration delay) {
+        try (var file = new RandomAccessFile(delayFile(node.host().address()).toFile(), "rw")) {
+            file.setLength(delay.toMillis());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Path delayFile(String address) {
+        return RUN.resolve(address + ".delay");
+    }
+
     private static boolean hasNetwork() throws IOException {
         try (Stream<String> routes = Files.lines(Path.of("/proc/self/net/route"))) {
             return routes.count() > 1;
@@ -125,6 +165,15 @@ final class Sandbox {
         run(
                 "nft add rule %s ip saddr %s ip daddr %s%s drop"
                         .formatted(RULES, from.host().address(), to.host().address(), match));
+    }
+
+    /** Issues a node's certificate, and returns the setting that uses it. */
+    private static String issue(String name, String subjectAltName) {
+        certify(
+                name,
+                " -CA %s -CAkey %s -addext basicConstraints=CA:FALSE -addext subjectAltName=%s"
+                        .formatted(certificate("authority"), key("authority"), subjectAltName));
+        return certificate(name) + "," + key(name) + "," + certificate("authority");
     }
 
     private static void certify(String name, String options) {

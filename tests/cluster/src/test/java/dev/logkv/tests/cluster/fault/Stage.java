@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  *
  * @param sandbox null if the nodes run on the loopback interface
  * @param journal receives a line for each step
+ * @param summary receives the waits for writes, and the checks of health
  */
 record Stage(
         TestCluster cluster,
@@ -25,13 +26,17 @@ record Stage(
         Workload workload,
         Random random,
         Sandbox sandbox,
-        Consumer<String> journal) {
+        Consumer<String> journal,
+        Summary summary) {
 
     /** Longer than an election, so that random durations end before, during and after one. */
     private static final int HOLD_MILLIS_MAX = 1_800;
 
     /** Usually enough for the requests in flight to end. */
     private static final Duration DRAIN = Duration.ofMillis(200);
+
+    /** With a healthy majority, every shard acknowledges a write within this time. */
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
 
     int anyShard() {
         return random.nextInt(shards);
@@ -63,7 +68,11 @@ record Stage(
 
     /** Lets a fault last for a random time. Nothing that is asserted depends on that time. */
     void hold() {
-        long end = System.nanoTime() + random.nextLong(HOLD_MILLIS_MAX * 1_000_000L);
+        holdUntil(System.nanoTime() + random.nextLong(HOLD_MILLIS_MAX * 1_000_000L));
+    }
+
+    /** Lets a fault last until a {@link System#nanoTime}. */
+    void holdUntil(long end) {
         while (end - System.nanoTime() > 0) {
             LockSupport.parkNanos(end - System.nanoTime());
         }
@@ -79,11 +88,30 @@ record Stage(
      * Lets a fault of a minority last, mostly until all shards have acknowledged writes despite it.
      */
     void outlast() {
+        outlast(System.nanoTime());
+    }
+
+    /** Like {@link #outlast()}, for a fault that does not stop the writes at once. */
+    void outlastLonger() {
+        long start = System.nanoTime();
+        holdLonger();
+        outlast(start);
+    }
+
+    private void outlast(long startNanos) {
         if (random.nextInt(4) == 0) {
             hold();
-        } else {
-            awaitProgress();
+            return;
         }
+        awaitProgress(startNanos);
+        if (isThorough() && random.nextInt(6) == 0) {
+            HealthCheck.duringFault(this, startNanos);
+        }
+    }
+
+    /** Returns false in the ordinary build, which has little time and may share its processors. */
+    boolean isThorough() {
+        return sandbox != null;
     }
 
     /** Deposes a leader by a fault; in half of the cases, it then gets only reads. */
@@ -98,8 +126,27 @@ record Stage(
         workload.avoid(null);
     }
 
-    /** Waits until each shard has acknowledged a write that starts from now on. */
+    /** Waits for writes while every shard has a healthy majority, which limits the time. */
     void awaitProgress() {
+        awaitProgress(System.nanoTime());
+    }
+
+    /**
+     * Waits for writes that a fault has stopped at a {@link System#nanoTime}. If they are late, the
+     * run continues, and fails at its end.
+     */
+    void awaitProgress(long startNanos) {
+        awaitSlowProgress();
+        Duration outage = Duration.ofNanos(System.nanoTime() - startNanos);
+        summary.addOutage(outage);
+        if (isThorough() && outage.compareTo(OUTAGE_MAX) > 0) {
+            note("writes have resumed too late, after " + outage);
+            summary.addLate(outage);
+        }
+    }
+
+    /** Waits until each shard has acknowledged a write that starts from now on. */
+    void awaitSlowProgress() {
         long now = workload.now();
         Await.until(() -> workload.assertProgressSince(now));
     }
@@ -107,8 +154,31 @@ record Stage(
     /** Starts nodes again, all at once. */
     void restart(List<TestNode> nodes) {
         note("restart " + nodes);
-        nodes.forEach(TestNode::launch);
+        nodes.forEach(this::launch);
         nodes.forEach(TestNode::awaitServing);
+    }
+
+    /** Starts a node with the list of peers, whatever its directory holds. */
+    void launch(TestNode node) {
+        node.launch(cluster.peers(shards));
+    }
+
+    /** Makes an empty node a member, by the list of peers or through one member. */
+    void join(TestNode node) {
+        if (random.nextBoolean()) {
+            note(node + " joins its peers");
+            launch(node);
+            node.awaitServing();
+        } else {
+            TestNode member = pick(cluster.runningNodes());
+            note(node + " joins " + member);
+            node.join(member);
+        }
+    }
+
+    /** Returns the running nodes, apart from one. */
+    List<TestNode> runningExcept(TestNode node) {
+        return cluster.runningNodes().stream().filter(other -> other != node).toList();
     }
 
     void note(String step) {

@@ -15,10 +15,35 @@ final class Summary {
     /** By kind, the time from the end of each fault until all shards had acknowledged a write. */
     private final Map<Fault, List<Duration>> recoveries = new EnumMap<>(Fault.class);
 
+    /** By kind, the longest wait for writes while every shard had a healthy majority. */
+    private final Map<Fault, Duration> outages = new EnumMap<>(Fault.class);
+
+    private final List<String> late = new ArrayList<>();
     private final Map<String, Integer> outcomes = new TreeMap<>();
     private final long startNanos = System.nanoTime();
 
-    void add(Fault fault, Duration recovery) {
+    /** The latest fault, or null before the first. */
+    private Fault fault;
+
+    private int faults;
+
+    /** Returns the number of a fault that begins. */
+    int begin(Fault next) {
+        fault = next;
+        return ++faults;
+    }
+
+    void addOutage(Duration outage) {
+        if (fault != null) {
+            outages.merge(fault, outage, (a, b) -> a.compareTo(b) > 0 ? a : b);
+        }
+    }
+
+    void addLate(Duration outage) {
+        late.add("fault " + faults + ", " + fault + ": " + outage);
+    }
+
+    void addRecovery(Duration recovery) {
         recoveries.computeIfAbsent(fault, _ -> new ArrayList<>()).add(recovery);
     }
 
@@ -30,35 +55,41 @@ final class Summary {
                 String reply = operation.reply();
                 name += " " + (reply.startsWith("-") ? reply.substring(1).split(" ")[0] : reply);
             }
-            outcomes.merge(name, 1, Integer::sum);
+            count(name);
         }
     }
 
-    int faults() {
-        return recoveries.values().stream().mapToInt(List::size).sum();
+    void count(String event) {
+        outcomes.merge(event, 1, Integer::sum);
+    }
+
+    /** Returns the outages that were too long. */
+    List<String> late() {
+        return List.copyOf(late);
     }
 
     @Override
     public String toString() {
         var text =
                 new StringBuilder(
-                        "fault             count   ms from healing to writes on all shards\n");
+                        "fault             count   ms from healing to writes     longest outage\n");
         recoveries.forEach(
-                (fault, times) -> {
+                (kind, times) -> {
                     List<Duration> sorted = times.stream().sorted().toList();
                     text.append(
                             String.format(
                                     Locale.ROOT,
-                                    "%-16s %6d   median %5d, at most %5d\n",
-                                    fault,
+                                    "%-16s %6d   median %5d, at most %5d   %14d\n",
+                                    kind,
                                     sorted.size(),
                                     sorted.get(sorted.size() / 2).toMillis(),
-                                    sorted.getLast().toMillis()));
+                                    sorted.getLast().toMillis(),
+                                    outages.get(kind).toMillis()));
                 });
         outcomes.forEach(
                 (name, count) ->
                         text.append(String.format(Locale.ROOT, "%,11d %s\n", count, name)));
         long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
-        return text + (faults() + " faults in " + seconds + " s");
+        return text + (faults + " faults in " + seconds + " s");
     }
 }

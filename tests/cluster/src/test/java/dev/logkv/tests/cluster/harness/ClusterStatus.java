@@ -69,6 +69,11 @@ public record ClusterStatus(String text, List<Line> lines) {
                 && IntStream.range(0, shards().size()).allMatch(s -> isSettled(s, replicas));
     }
 
+    /** Returns whether the node calls the cluster healthy. */
+    public boolean isHealthy() {
+        return cluster().get("health").equals("healthy");
+    }
+
     @Override
     public String toString() {
         return text;

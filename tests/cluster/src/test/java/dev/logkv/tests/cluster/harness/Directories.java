@@ -36,6 +36,15 @@ public final class Directories {
         }
     }
 
+    /** Renames a tree to a path that does not exist. */
+    public static void move(Path root, Path target) {
+        try {
+            Files.move(root, target);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns all paths of a tree, sorted, so that a directory precedes its content. */
     public static List<Path> walk(Path root) throws IOException {
         try (Stream<Path> paths = Files.walk(root)) {

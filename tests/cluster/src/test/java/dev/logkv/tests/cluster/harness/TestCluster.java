@@ -72,6 +72,22 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
         return started;
     }
 
+    /** Starts nodes at once, all with the same list of peers, and waits until they are settled. */
+    public List<TestNode> startAsPeers(int nodeCount, int shards) {
+        List<TestNode> started = Stream.generate(this::newNode).limit(nodeCount).toList();
+        started.forEach(node -> node.launch(peers(shards)));
+        started.forEach(TestNode::awaitServing);
+        awaitSettled();
+        return started;
+    }
+
+    /** Returns the setting that names all nodes as peers. */
+    public String peers(int shards) {
+        return nodes.stream()
+                .map(node -> node.host().address() + ":" + node.host().port())
+                .collect(Collectors.joining(",", "peers=" + shards + ",", ""));
+    }
+
     /** Returns a node that has an address, but neither a directory nor a process yet. */
     public TestNode newNode() {
         String name = "node" + ++created;

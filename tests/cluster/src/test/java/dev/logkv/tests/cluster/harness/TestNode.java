@@ -155,6 +155,11 @@ public final class TestNode {
         isPaused = false;
     }
 
+    /** Sends SIGQUIT, on which the JVM logs the stacks of its threads. */
+    public void dumpThreads() {
+        signal("QUIT");
+    }
+
     /** Kills the node and deletes its directory. */
     public void wipe() {
         kill();

@@ -38,6 +38,10 @@ final class ShardKeys {
         return tag;
     }
 
+    String longLived() {
+        return "{" + tag + "}long-lived";
+    }
+
     /** Returns the hash tag of a key. */
     static String tagOf(String key) {
         return key.substring(1, key.indexOf('}'));

@@ -43,6 +43,8 @@ public final class Workload implements AutoCloseable {
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(80);
 
+    private static final Duration LONG_TTL = Duration.ofDays(1);
+
     private final TestCluster cluster;
     private final Random seeds;
     private final List<ShardKeys> shards = new ArrayList<>();
@@ -146,6 +148,21 @@ public final class Workload implements AutoCloseable {
                 (read, reply) -> assertThat(read(read).toString()).as("%s", read).isEqualTo(reply));
     }
 
+    /** Gives each shard a key that outlives the run, unless a wrong clock is believed. */
+    public void writeLongLivedKeys() {
+        for (ShardKeys keys : shards) {
+            callUntilAccepted("SET", keys.longLived(), "alive", "EX", LONG_TTL.toSeconds());
+        }
+    }
+
+    public void assertLongLivedKeysExist() {
+        for (ShardKeys keys : shards) {
+            assertThat(callUntilAccepted("GET", keys.longLived()))
+                    .as("the key of shard %s with a TTL of %s", keys.shard(), LONG_TTL)
+                    .hasToString("alive");
+        }
+    }
+
     /** Stops the clients, after their current requests. */
     @Override
     public void close() {
@@ -155,10 +172,14 @@ public final class Workload implements AutoCloseable {
     }
 
     private Reply read(Request read) {
+        return callUntilAccepted(Commands.of(read));
+    }
+
+    private Reply callUntilAccepted(Object... command) {
         return Await.value(
                 () -> {
-                    Reply reply = cluster.client().call(Commands.of(read));
-                    assertThat(reply.isError()).as("%s: %s", read, reply).isFalse();
+                    Reply reply = cluster.client().call(command);
+                    assertThat(reply.isError()).as("%s: %s", List.of(command), reply).isFalse();
                     return reply;
                 });
     }
