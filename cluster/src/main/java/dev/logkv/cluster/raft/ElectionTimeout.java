@@ -1,10 +1,16 @@
 package dev.logkv.cluster.raft;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -32,6 +38,42 @@ final class ElectionTimeout {
         boolean grows = millis > group.minRpcTimeoutMs();
         write(group, grows ? "rpcTimeoutMax" : "rpcTimeoutMin", grows ? max(millis) : min(millis));
         write(group, grows ? "rpcTimeoutMin" : "rpcTimeoutMax", grows ? min(millis) : max(millis));
+    }
+
+    /**
+     * Makes a follower or candidate wait anew, as a follower in the same term and with the same
+     * vote. It takes the group's lock, whose holder may be waiting for the disk.
+     */
+    static void restart(RaftServer.Division group) {
+        try {
+            Method follow =
+                    group.getClass()
+                            .getDeclaredMethod(
+                                    "changeToFollower",
+                                    long.class,
+                                    boolean.class,
+                                    boolean.class,
+                                    Object.class,
+                                    AtomicBoolean.class);
+            follow.setAccessible(true);
+            synchronized (group) {
+                DivisionInfo info = group.getInfo();
+                if (info.getLifeCycleState() == LifeCycle.State.RUNNING
+                        && (info.isFollower() || info.isCandidate())) {
+                    follow.invoke(
+                            group,
+                            info.getCurrentTerm(),
+                            true,
+                            false,
+                            "a shorter election timeout",
+                            new AtomicBoolean());
+                }
+            }
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException("cannot restart the election timer", e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis is not supported", e);
+        }
     }
 
     private static void write(DivisionProperties group, String name, TimeDuration value) {

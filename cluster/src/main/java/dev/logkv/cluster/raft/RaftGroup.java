@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -61,6 +62,9 @@ public final class RaftGroup {
     private final RaftGroupId id;
     private final RatisStateMachine machine;
     private final Caller caller;
+
+    /** The longest election timeout with which the current wait may have begun. */
+    private final AtomicLong timerMillisMax = new AtomicLong();
 
     RaftGroup(RaftServer server, RaftGroupId id, RatisStateMachine machine, Caller caller)
             throws IOException {
@@ -128,6 +132,19 @@ public final class RaftGroup {
         if (next != current) {
             ElectionTimeout.set(division.properties(), next);
             ElectionTimeout.set(server.getProperties(), next);
+            timerMillisMax.accumulateAndGet(current, Math::max);
+        }
+    }
+
+    /**
+     * Restarts the election timer if the timeout has fallen by more than half. Ratis sleeps through
+     * the one that it has picked, so a member whose disk has recovered would not stand for half a
+     * minute, although it may have the only eligible log. This may block.
+     */
+    public void shortenElectionTimer() {
+        if (timerMillisMax.get() > 2L * division.properties().minRpcTimeoutMs()) {
+            timerMillisMax.set(0);
+            ElectionTimeout.restart(division);
         }
     }
 

@@ -271,6 +271,7 @@ public final class LocalShard {
         if (replica.group().neededIndex() > replica.replicaStore().applied().index()) {
             setDefect("the leader's log no longer has the entries that this replica needs");
         }
+        replica.group().shortenElectionTimer();
         if (current.stalemate().step()) {
             setDefect(
                     "it has missed a change of the voters or the founding, and no leader can be elected without it");

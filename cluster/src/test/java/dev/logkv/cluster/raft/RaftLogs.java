@@ -3,6 +3,7 @@ package dev.logkv.cluster.raft;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -38,6 +39,12 @@ public final class RaftLogs {
         crc.update(out.toByteArray());
         new DataOutputStream(out).writeInt((int) crc.getValue());
         return out.toByteArray();
+    }
+
+    /** Makes a follower begin to wait with a timeout, as it does while its disk hangs. */
+    public static void startElectionTimer(RaftGroup group, Duration timeout) {
+        group.setElectionTimeout(timeout.toMillis());
+        ElectionTimeout.restart(group.division());
     }
 
     public static long electionTimeoutMillis(RaftGroup group) {

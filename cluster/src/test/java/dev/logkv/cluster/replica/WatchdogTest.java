@@ -25,9 +25,12 @@ class WatchdogTest {
 
     @Test
     @Tag("slow")
-    void step_leaderAppliesNothing_letsAnotherLead(@TempDir Path root) {
+    void step_leaderAppliesNothingAfterLongTimeouts_letsAnotherLead(@TempDir Path root) {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             TestNode leader = cluster.leader(0);
+            for (TestNode node : cluster.nodes) {
+                RaftLogs.startElectionTimer(node.shard(0).group(), Duration.ofHours(1));
+            }
             ShardReplica replica = leader.shard(0);
             replica.beginRound(leader.millis());
             synchronized (replica.replicaStore()) { // entries wait for this
