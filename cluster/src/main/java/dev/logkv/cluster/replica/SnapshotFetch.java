@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Copies a checkpoint from another node, a chunk at a time. Any thread may read its progress.
  *
  * <p>It can be run again, after a failure or to get a newer checkpoint. It then keeps the immutable
- * files that it has, so each pass is shorter, and a copy of any size ends.
+ * files that it has, so each pass is shorter, unless the source rewrites them faster.
  */
 final class SnapshotFetch {
     private record RemoteFile(String name, long bytes) {}
