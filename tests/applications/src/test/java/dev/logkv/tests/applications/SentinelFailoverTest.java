@@ -121,7 +121,7 @@ class SentinelFailoverTest {
         List<String> performed = jobs(worker, "performed");
         System.out.printf(
                 Locale.ROOT,
-                "%s: %,d jobs acknowledged, none lost, %d repeated, %d refused; resumed after %s ms%n",
+                "%s: %,d jobs acknowledged, none lost, %d repeated, %d refused; resumed after %s ms\n",
                 library,
                 acknowledged.size(),
                 performed.size() - Set.copyOf(performed).size(),

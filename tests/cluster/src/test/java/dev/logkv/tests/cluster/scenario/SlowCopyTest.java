@@ -65,7 +65,7 @@ class SlowCopyTest {
         TestNode founder = newNode(cluster).found(1);
         cluster.awaitSettled();
         FullLoad.fill(founder, keys);
-        System.out.printf(Locale.ROOT, "wrote %,d keys%n", keys);
+        System.out.printf(Locale.ROOT, "wrote %,d keys\n", keys);
         newNode(cluster).join(founder);
         cluster.awaitSettled();
 
@@ -108,13 +108,13 @@ class SlowCopyTest {
             status = newcomer.status();
             System.out.printf(
                     Locale.ROOT,
-                    "%d s, %,d requests/s so far, term %s: %s%n",
+                    "%d s, %,d requests/s so far, term %s: %s\n",
                     seconds,
                     (load.requests() - requestsBefore) / seconds,
                     status.shards().getFirst().get("term"),
                     status.copies(0).stream().map(SlowCopyTest::describe).toList());
             assertThat(seconds)
-                    .as("the seconds since the join%n%s", status)
+                    .as("the seconds since the join\n%s", status)
                     .isLessThan(SECONDS_MAX);
         } while (!status.isSettled() || !status.cluster().flag("ready"));
     }
