@@ -58,9 +58,16 @@ final class Watchdog {
                         Math.max(quorumMillis, view.fsyncs().millis()),
                         group.term() - ledTerm));
         stepDownIfStuck(
-                Math.max(
-                        STUCK_MILLIS_MIN,
-                        2 * timeoutMillis(electionTimeout.toMillis(), quorumMillis, 0)));
+                stuckMillis(electionTimeout.toMillis(), quorumMillis, group.term() - ledTerm));
+    }
+
+    /**
+     * Returns how long a leader may wait for an entry. That doubles with each term in which none
+     * has served, or overloaded nodes would depose every new leader before its first commit.
+     */
+    static long stuckMillis(long configuredMillis, long fsyncMillis, long failedTerms) {
+        long base = Math.max(STUCK_MILLIS_MIN, 2 * timeoutMillis(configuredMillis, fsyncMillis, 0));
+        return base << Math.clamp(failedTerms, 0, DOUBLINGS_MAX);
     }
 
     /** Returns a timeout that allows for the fsyncs, and doubles with every second failed term. */

@@ -24,6 +24,14 @@ class WatchdogTest {
     }
 
     @Test
+    void stuckMillis_termsWithoutAServingLeader_doublesUpToALimit() {
+        assertThat(Watchdog.stuckMillis(600, 0, 0)).isEqualTo(4_000);
+        assertThat(Watchdog.stuckMillis(600, 700, 0)).isEqualTo(5_600);
+        assertThat(Watchdog.stuckMillis(600, 0, 1)).isEqualTo(8_000);
+        assertThat(Watchdog.stuckMillis(600, 0, 99)).isEqualTo(32_000);
+    }
+
+    @Test
     @Tag("slow")
     void step_leaderAppliesNothingAfterLongTimeouts_letsAnotherLead(@TempDir Path root) {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
