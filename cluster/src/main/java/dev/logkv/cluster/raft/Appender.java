@@ -77,6 +77,7 @@ final class Appender extends GrpcLogAppender {
 
     @Override
     public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
+        checkSilentNewcomer();
         TermIndex start = super.shouldNotifyToInstallSnapshot();
         FollowerInfo follower = getFollower();
         // Ratis would notify forever if the follower's snapshot ends just before the log starts.
@@ -118,6 +119,19 @@ final class Appender extends GrpcLogAppender {
     @Override
     public AwaitForSignal getEventAwaitForSignal() {
         return signal;
+    }
+
+    /**
+     * Ratis checks a newcomer's timeout only after its reply, or while the leader is idle. On a
+     * busy shard, one that has died would thus block every later change of the voters. For a
+     * newcomer, this callback only schedules that check.
+     */
+    private void checkSilentNewcomer() {
+        FollowerInfo follower = getFollower();
+        if (follower.getLastRpcResponseTime().elapsedTimeMs() > 2 * HEARTBEAT_MILLIS
+                && getLeaderState().isFollowerBootstrapping(follower)) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
     }
 
     /** Ratis loses a signal that precedes the wait, which delays an entry until a heartbeat. */
