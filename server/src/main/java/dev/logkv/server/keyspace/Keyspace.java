@@ -1,5 +1,6 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Topology;
@@ -47,6 +48,7 @@ public final class Keyspace {
 
     private boolean swapPending;
     private boolean allowsAllDatabases = true;
+    private boolean mayRaiseLayout = true;
     private boolean countsLookups;
     private boolean keepsExpired;
     private long hits;
@@ -100,12 +102,14 @@ public final class Keyspace {
         byte[] knownPartitions = swapPending ? null : partitions;
         long time = now;
         boolean allowsAll = allowsAllDatabases;
+        boolean mayRaise = mayRaiseLayout;
         return other -> {
             var fork = new Keyspace(other, null, shards);
             fork.hash = knownHash;
             fork.partitions = knownPartitions;
             fork.now = time;
             fork.allowsAllDatabases = allowsAll;
+            fork.mayRaiseLayout = mayRaise;
             return fork;
         };
     }
@@ -143,6 +147,28 @@ public final class Keyspace {
      */
     public static int databasesOf(Topology topology) {
         return topology.shards().size() == 1 && topology.format() >= 2 ? DATABASES : 1;
+    }
+
+    /** Returns whether every node that has or may get this data reads layout 2. */
+    public boolean mayRaiseLayout() {
+        return mayRaiseLayout;
+    }
+
+    public void setMayRaiseLayout(boolean may) {
+        mayRaiseLayout = may;
+    }
+
+    /**
+     * Must precede a write that layout 1 lacks. Earlier releases then refuse the store.
+     *
+     * @throws CommandException while the cluster has a node of such a release
+     */
+    public void raiseLayout() {
+        if (!mayRaiseLayout) {
+            throw new CommandException(
+                    "ERR this command is available once all nodes of the cluster are upgraded");
+        }
+        Layout.raise(overlay);
     }
 
     /** Returns whether a bucket is reserved for the server or the cluster. */

@@ -3,6 +3,7 @@ package dev.logkv.server.keyspace;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.ByteOrder;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The reserved buckets, and the marker that says that they hold the server's data. */
@@ -24,7 +26,11 @@ public final class Layout {
     private static final List<String> RESERVED = List.of(KEYS, ELEMENTS, SCORES, EXPIRY, STATE);
     private static final byte[] MARKER_KEY = Text.bytes("layout");
     private static final byte[] MAGIC = Text.bytes("LKVREDIS");
-    private static final int VERSION = 1;
+
+    /** The version of a new keyspace, which every release reads. */
+    private static final int FIRST_VERSION = 1;
+
+    private static final int VERSION = 2;
     private static final int SEED_BYTES = 16;
 
     private Layout() {}
@@ -48,7 +54,7 @@ public final class Layout {
             byte[] marker =
                     ByteBuffer.allocate(MAGIC.length + Integer.BYTES + SEED_BYTES)
                             .put(MAGIC)
-                            .putInt(VERSION)
+                            .putInt(FIRST_VERSION)
                             .put(seed)
                             .array();
             overlay.begin();
@@ -66,11 +72,22 @@ public final class Layout {
         }
         ByteBuffer fields = ByteBuffer.wrap(marker).position(MAGIC.length);
         int version = fields.getInt();
-        if (version != VERSION) {
+        if (version < FIRST_VERSION || version > VERSION) {
             throw new LogKVException.UnsupportedFormat("the bucket " + STATE, version, VERSION);
         }
         fields.order(ByteOrder.LITTLE_ENDIAN);
         return new SipHash(fields.getLong(), fields.getLong());
+    }
+
+    /** Sets the marker to the newest version. */
+    static void raise(Overlay overlay) {
+        BucketView state = overlay.bucket(STATE);
+        byte[] marker = Objects.requireNonNull(state.get(MARKER_KEY));
+        if (ByteBuffer.wrap(marker).getInt(MAGIC.length) != VERSION) {
+            state.put(
+                    MARKER_KEY,
+                    ByteBuffer.wrap(marker.clone()).putInt(MAGIC.length, VERSION).array());
+        }
     }
 
     private static boolean isMarker(byte @Nullable [] value) {

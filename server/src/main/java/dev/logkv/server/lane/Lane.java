@@ -341,6 +341,7 @@ public final class Lane implements Owner {
         keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
         keyspace.setAllowsAllDatabases(
                 cluster == null || Keyspace.databasesOf(cluster.topology()) > 1);
+        keyspace.setMayRaiseLayout(cluster == null || cluster.topology().format() >= 2);
         dispatcher.updateExpiry();
         if (isFollower()) {
             keyspace.overlay().isolateRound(); // replication changes the store meanwhile

@@ -118,12 +118,12 @@ class LayoutTest {
             Bucket state = server.store().bucket(Layout.STATE);
             state.put(
                     Text.bytes("layout"),
-                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 2).array());
+                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 3).array());
         }
 
         assertThatThrownBy(() -> start(directory, NOW))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class)
-                .hasMessageContaining("version 2");
+                .hasMessageContaining("version 3");
     }
 
     private static void fill(RespClient client) {
