@@ -11,14 +11,15 @@ import java.util.Set;
  *
  * @param words the options without an argument, in upper case
  * @param deadline in epoch milliseconds, or {@link Item#NO_DEADLINE}
+ * @param expectedIndex the index of the argument of {@code IFEQ}, or 0
  */
-public record SetOptions(Set<String> words, long deadline) {
-    public static final SetOptions NONE = new SetOptions(Set.of(), Item.NO_DEADLINE);
+public record SetOptions(Set<String> words, long deadline, int expectedIndex) {
+    public static final SetOptions NONE = new SetOptions(Set.of(), Item.NO_DEADLINE, 0);
 
     /**
      * Parses the arguments from an index on.
      *
-     * @param allowed the options without an argument that the command accepts
+     * @param allowed the options that the command accepts, apart from times
      */
     public static SetOptions parse(Call call, int from, Set<String> allowed) {
         if (from >= call.count()) {
@@ -27,10 +28,13 @@ public record SetOptions(Set<String> words, long deadline) {
         var words = new HashSet<String>();
         TimeForm form = null;
         int timeIndex = 0;
+        int expectedIndex = 0;
         for (int i = from; i < call.count(); i++) {
             String word = call.keyword(i);
             TimeForm named = TimeForm.named(word);
-            if (allowed.contains(word)) {
+            if (allowed.contains(word) && word.equals("IFEQ")) {
+                expectedIndex = ++i;
+            } else if (allowed.contains(word)) {
                 words.add(word);
             } else if (named != null && (form == null || form == named) && i + 1 < call.count()) {
                 form = named;
@@ -39,12 +43,19 @@ public record SetOptions(Set<String> words, long deadline) {
                 throw CommandException.syntax();
             }
         }
-        if ((words.contains("NX") && words.contains("XX"))
+        int conditions =
+                (words.contains("NX") ? 1 : 0)
+                        + (words.contains("XX") ? 1 : 0)
+                        + (expectedIndex > 0 ? 1 : 0);
+        if (conditions > 1
+                || expectedIndex == call.count()
                 || (form != null && (words.contains("KEEPTTL") || words.contains("PERSIST")))) {
             throw CommandException.syntax();
         }
         return new SetOptions(
-                words, form == null ? Item.NO_DEADLINE : form.positiveDeadline(call, timeIndex));
+                words,
+                form == null ? Item.NO_DEADLINE : form.positiveDeadline(call, timeIndex),
+                expectedIndex);
     }
 
     public boolean has(String word) {

@@ -3,6 +3,7 @@ package dev.logkv.server.type.string;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Permission.READ;
 import static dev.logkv.server.command.Permission.READ_WRITE;
+import static dev.logkv.server.type.string.BitBuffer.mask;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
@@ -16,6 +17,9 @@ import java.util.BitSet;
 
 /** The commands on the bits of a string. Bit 0 is the most significant bit of the first byte. */
 final class BitCommands {
+    static final String INVALID_OFFSET = "ERR bit offset is not an integer or out of range";
+    static final long OFFSET_MAX = (long) StringValue.BYTES_MAX * Byte.SIZE - 1;
+
     private BitCommands() {}
 
     static void declare(CommandTable table) {
@@ -29,6 +33,12 @@ final class BitCommands {
                 .key(READ)
                 .ordinary()
                 .runs(BitCommands::bitcount);
+        group.read("bitpos", -3, "key bit [start [end [BYTE | BIT]]]")
+                .key(READ)
+                .ordinary()
+                .runs(BitCommands::bitpos);
+        BitopCommand.declare(group);
+        BitfieldCommands.declare(group);
     }
 
     private static void setbit(Call call) {
@@ -68,18 +78,25 @@ final class BitCommands {
         }
         long start = call.integer(2);
         long end = call.integer(3);
-        String unit =
-                call.count() == 4 || (start < 0 && end < 0 && start > end)
-                        ? "BYTE"
-                        : call.keyword(4);
-        if (unit.equals("BIT")) {
-            return Span.ofString(start, end, length * Byte.SIZE);
+        if (start < 0 && end < 0 && start > end) {
+            return new Span(0, 0);
         }
-        if (!unit.equals("BYTE")) {
-            throw CommandException.syntax();
-        }
-        Span bytes = Span.ofString(start, end, length);
-        return new Span(bytes.from() * Byte.SIZE, bytes.count() * Byte.SIZE);
+        return bits(start, end, unitBits(call, 4), length);
+    }
+
+    /** Resolves inclusive indexes, in units of some bits, into a string with a length in bytes. */
+    private static Span bits(long start, long end, int unitBits, long length) {
+        long size = length * Byte.SIZE / unitBits;
+        Span units = Span.of(start, end < -size ? 0 : end, size);
+        return new Span(units.from() * unitBits, units.count() * unitBits);
+    }
+
+    private static int unitBits(Call call, int index) {
+        return switch (index < call.count() ? call.keyword(index) : "BYTE") {
+            case "BYTE" -> Byte.SIZE;
+            case "BIT" -> 1;
+            default -> throw CommandException.syntax();
+        };
     }
 
     private static long count(StringValue value, Span bits) {
@@ -99,15 +116,50 @@ final class BitCommands {
         return count;
     }
 
-    private static long offset(Call call) {
-        return call.integer(
-                2,
-                0,
-                (long) StringValue.BYTES_MAX * Byte.SIZE - 1,
-                "ERR bit offset is not an integer or out of range");
+    private static void bitpos(Call call) {
+        long bit = call.integer(2);
+        if (bit != 0 && bit != 1) {
+            throw new CommandException("ERR The bit argument must be 1 or 0.");
+        }
+        Item item = call.item(1, Type.STRING);
+        if (!item.exists()) {
+            call.reply().integer(bit == 1 ? -1 : 0);
+            return;
+        }
+        if (call.count() > 6) {
+            throw CommandException.syntax();
+        }
+        long start = call.count() > 3 ? call.integer(3) : 0;
+        int unitBits = unitBits(call, 5);
+        boolean hasEnd = call.count() > 4;
+        Span bits = bits(start, hasEnd ? call.integer(4) : -1, unitBits, item.size());
+        long position = find(new StringValue(item), bits, bit == 1);
+        // A range without an end includes the zeros after the string.
+        boolean isPadded = bit == 0 && !hasEnd && bits.count() > 0;
+        call.reply().integer(position < bits.to() || isPadded ? position : -1);
     }
 
-    private static int mask(long offset) {
-        return 0x80 >>> (offset % Byte.SIZE);
+    /** Returns the position of a range's first bit with a value, or else the range's end. */
+    private static long find(StringValue value, Span bits, boolean on) {
+        long pageBits = (long) StringValue.PAGE_BYTES * Byte.SIZE;
+        for (long from = bits.from(); from < bits.to(); from += pageBits - from % pageBits) {
+            byte[] page = value.page((int) (from / pageBits));
+            int considered = 0xff >>> (from % Byte.SIZE);
+            int end = on ? page.length : StringValue.PAGE_BYTES;
+            for (int i = (int) (from % pageBits / Byte.SIZE); i < end; i++) {
+                int stored = i < page.length ? page[i] : 0;
+                int matching = (on ? stored : ~stored) & considered;
+                if (matching != 0) {
+                    int inPage = i * Byte.SIZE + Integer.numberOfLeadingZeros(matching << 24);
+                    return Math.min(from - from % pageBits + inPage, bits.to());
+                }
+                considered = 0xff;
+            }
+        }
+        return bits.to();
+    }
+
+    private static long offset(Call call) {
+        return call.integer(2, 0, OFFSET_MAX, INVALID_OFFSET);
     }
 }

@@ -26,7 +26,7 @@ import java.util.Set;
 
 /** The commands on strings and on counters, which are strings of digits. */
 public final class StringCommands {
-    private static final Set<String> SET_WORDS = Set.of("NX", "XX", "GET", "KEEPTTL");
+    private static final Set<String> SET_WORDS = Set.of("NX", "XX", "IFEQ", "GET", "KEEPTTL");
 
     private StringCommands() {}
 
@@ -47,7 +47,12 @@ public final class StringCommands {
                 .key(READ_WRITE)
                 .ordinary(FAST)
                 .runs(StringCommands::getex);
-        group.grow("set", -3, "key value [NX | XX] [GET] [" + TimeForm.SYNTAX + " | KEEPTTL]")
+        group.grow(
+                        "set",
+                        -3,
+                        "key value [NX | XX | IFEQ expected] [GET] ["
+                                + TimeForm.SYNTAX
+                                + " | KEEPTTL]")
                 .keys(KeyPositions.FIRST, (request, _) -> permissionOfSet(request))
                 .ordinary()
                 .runs(StringCommands::set);
@@ -153,10 +158,11 @@ public final class StringCommands {
         }
     }
 
-    /** With the option {@code GET}, {@code SET} also reads its key. */
+    /** With the option {@code GET} or {@code IFEQ}, {@code SET} also reads its key. */
     private static Permission permissionOfSet(byte[][] request) {
         for (int i = 3; i < request.length; i++) {
-            if (Text.excerpt(request[i]).equalsIgnoreCase("GET")) {
+            String word = Text.excerpt(request[i]);
+            if (word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ")) {
                 return READ_WRITE;
             }
         }
@@ -165,8 +171,12 @@ public final class StringCommands {
 
     private static void set(Call call) {
         SetOptions options = SetOptions.parse(call, 3, SET_WORDS);
-        Item item = options.has("GET") ? call.item(1, Type.STRING) : call.header(1);
-        boolean forbidden = options.forbids(item.exists());
+        int expected = options.expectedIndex();
+        Item item = options.has("GET") || expected > 0 ? call.item(1, Type.STRING) : call.header(1);
+        boolean forbidden =
+                expected > 0
+                        ? !item.exists() || !new StringValue(item).matches(call.argument(expected))
+                        : options.forbids(item.exists());
         if (options.has("GET")) {
             reply(call, item);
         } else if (forbidden) {

@@ -103,7 +103,30 @@ public final class StringValue {
         item.setSize(Math.max(item.size(), end));
     }
 
-    private byte[] page(int index) {
+    /** Returns whether the string consists of some bytes. */
+    boolean matches(byte[] bytes) {
+        boolean equal = length() == bytes.length;
+        for (int from = 0; equal && from < bytes.length; from += PAGE_BYTES) {
+            int count = Math.min(bytes.length - from, PAGE_BYTES);
+            equal = Arrays.equals(read(from, count), 0, count, bytes, from, from + count);
+        }
+        return equal;
+    }
+
+    /**
+     * Pads the string with zeros to a length, and returns whether it was shorter. The caller saves
+     * the key.
+     */
+    boolean extend(long length) {
+        boolean shorter = length() < length;
+        if (shorter) {
+            write(length - 1, new byte[1]);
+        }
+        return shorter;
+    }
+
+    /** Returns the stored start of a page, which the caller must not modify. The rest is zeros. */
+    byte[] page(int index) {
         if (item.isInline()) {
             return index == 0 ? item.body() : Bytes.EMPTY;
         }

@@ -6,6 +6,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.server.type.Transcript;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +32,30 @@ class StringCommandsTest {
         server.expect("MGET other k", "[nil, 8]");
         server.expect("GETDEL k", "8");
         server.expect("DBSIZE", ":0");
+    }
+
+    @Test
+    void setIfeq_writesOnlyOverTheExpectedValue() {
+        Transcript.expect(
+                server,
+                """
+                SET k a IFEQ a => nil
+                SET k a => +OK
+                SET k b IFEQ x GET => a
+                SET k b IFEQ a PX 50 => +OK
+                SET k c IFEQ b KEEPTTL GET => b
+                PTTL k => :50
+                SET k d IFEQ c XX => -ERR syntax error
+                SET k d IFEQ => -ERR syntax error
+                GETEX k IFEQ c => -ERR syntax error
+                RPUSH l a => :1
+                SET l b IFEQ a => WRONGTYPE
+                """);
+        assertThat(server.client().call("SET", "absent", "v", "IFEQ", "")).isEqualTo("nil");
+        String page = "x".repeat(StringValue.PAGE_BYTES);
+        server.run("SET k " + page + "a");
+        server.expect("SET k v IFEQ " + page + "b", "nil");
+        server.expect("SET k v IFEQ " + page + "a", "+OK");
     }
 
     @Test
