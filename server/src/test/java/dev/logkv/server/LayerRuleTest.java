@@ -30,6 +30,7 @@ class LayerRuleTest {
                     "spi",
                     "health",
                     "resp",
+                    "rdb",
                     "storage",
                     "keyspace",
                     "command",

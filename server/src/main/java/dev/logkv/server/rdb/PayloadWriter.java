@@ -1,0 +1,112 @@
+package dev.logkv.server.rdb;
+
+import java.util.function.Consumer;
+
+/**
+ * Writes the payload of {@code DUMP}, without compression. It declares the oldest version that has
+ * the value's encoding, because Redis refuses a version that is newer than its own.
+ */
+public final class PayloadWriter {
+    private final Consumer<byte[]> out;
+    private int version = Codes.REDIS_7_0;
+    private long checksum;
+    private long earliestDeadline = RdbValue.NO_DEADLINE;
+
+    /** Creates a writer that passes the payload on in pieces. */
+    public PayloadWriter(Consumer<byte[]> out) {
+        this.out = out;
+    }
+
+    /**
+     * Starts a value. A string continues with {@link #raw} parts, a list or set with {@link
+     * #string}, a sorted set with {@link #scored} and a hash with {@link #field}.
+     *
+     * @param size the length of a string, or the number of elements
+     */
+    public void begin(RdbElements.Shape shape, long size) {
+        int code =
+                switch (shape) {
+                    case STRING -> Codes.STRING;
+                    case LIST -> Codes.LIST;
+                    case SET -> Codes.SET;
+                    case ZSET -> Codes.ZSET;
+                    case HASH -> Codes.HASH;
+                };
+        begin(code, Codes.REDIS_5_0);
+        length(size);
+    }
+
+    void begin(int code, int sinceVersion) {
+        version = sinceVersion;
+        fixed(code, 1);
+    }
+
+    /** Starts a hash in which a field has a deadline, given the earliest one. */
+    public void beginExpiringHash(long size, long earliest) {
+        earliestDeadline = Math.min(earliest, RdbElements.FIELD_DEADLINE_MAX);
+        begin(Codes.HASH_DEADLINES, Codes.REDIS_7_4);
+        fixed(earliestDeadline, Long.BYTES);
+        length(size);
+    }
+
+    public void raw(byte[] bytes) {
+        checksum = Crc64.update(checksum, bytes);
+        out.accept(bytes);
+    }
+
+    public void string(byte[] bytes) {
+        length(bytes.length);
+        raw(bytes);
+    }
+
+    public void scored(byte[] member, double score) {
+        string(member);
+        fixed(Double.doubleToLongBits(score), Long.BYTES);
+    }
+
+    /** Writes a field, whose deadline may be {@link RdbValue#NO_DEADLINE}. */
+    public void field(byte[] name, byte[] value, long deadline) {
+        if (earliestDeadline != RdbValue.NO_DEADLINE) {
+            length(
+                    deadline == RdbValue.NO_DEADLINE
+                            ? 0
+                            : Math.min(deadline, RdbElements.FIELD_DEADLINE_MAX)
+                                    - earliestDeadline
+                                    + 1);
+        }
+        string(name);
+        string(value);
+    }
+
+    /** Writes the version and the checksum. */
+    public void finish() {
+        fixed(version, Short.BYTES);
+        fixed(checksum, Long.BYTES);
+    }
+
+    void length(long value) {
+        if (value >>> 6 == 0) {
+            fixed(value, 1);
+        } else if (value >>> 14 == 0) {
+            raw(new byte[] {(byte) (RdbInput.LENGTH_14 | value >>> 8), (byte) value});
+        } else if (value >>> 32 == 0) {
+            fixed(RdbInput.LENGTH_32, 1);
+            fixed(Integer.reverseBytes((int) value), Integer.BYTES);
+        } else {
+            fixed(RdbInput.LENGTH_64, 1);
+            fixed(Long.reverseBytes(value), Long.BYTES);
+        }
+    }
+
+    void fixed(long value, int bytes) {
+        raw(littleEndian(value, bytes));
+    }
+
+    static byte[] littleEndian(long value, int count) {
+        byte[] bytes = new byte[count];
+        for (int i = 0; i < count; i++) {
+            bytes[i] = (byte) (value >>> (8 * i));
+        }
+        return bytes;
+    }
+}

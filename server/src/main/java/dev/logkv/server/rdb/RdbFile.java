@@ -1,0 +1,128 @@
+package dev.logkv.server.rdb;
+
+import static dev.logkv.server.rdb.RdbException.require;
+
+import dev.logkv.server.resp.Text;
+import java.lang.foreign.MemorySegment;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A cursor over a snapshot of Redis or Valkey. Its methods throw {@link RdbException}. */
+public final class RdbFile {
+    private static final int HEADER_BYTES = 9;
+    private static final Pattern HEADER = Pattern.compile("(?:REDIS0|VALKEY)(\\d{3})");
+    private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
+
+    /** A record of the file. */
+    public sealed interface Part {}
+
+    /**
+     * A key.
+     *
+     * @param deadline in epoch milliseconds, or {@link RdbValue#NO_DEADLINE}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Key(int database, byte[] name, long deadline, RdbValue value) implements Part {}
+
+    /** A function library. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Library(byte[] code) implements Part {}
+
+    /** A fact about the file, such as {@code redis-ver}. */
+    public record Property(String name, String value) implements Part {}
+
+    /**
+     * What a module stores outside keys.
+     *
+     * @param hasStrings false if it consists of numbers only
+     */
+    public record ModuleState(String type, boolean hasStrings) implements Part {}
+
+    private final MemorySegment content;
+    private final RdbInput input;
+    private final int version;
+    private int database;
+
+    /**
+     * Reads the header.
+     *
+     * @param guard is told the size of each element before it is allocated, and may throw
+     */
+    public RdbFile(MemorySegment content, LongConsumer guard) {
+        this.content = content;
+        input = new RdbInput(content, guard);
+        Matcher header =
+                HEADER.matcher(Text.of(input.bytes(Math.min(HEADER_BYTES, input.remaining()))));
+        require(header.matches(), "it does not start like an RDB file");
+        version = Integer.parseInt(header.group(1));
+    }
+
+    /** Returns the offset of the next byte. */
+    public long position() {
+        return input.position();
+    }
+
+    /** Returns the next record, or null once, at the end. */
+    public @Nullable Part next() {
+        try {
+            return read();
+        } catch (RdbException e) {
+            throw new RdbException(
+                    "%s (at byte %s; RDB version %s)"
+                            .formatted(e.getMessage(), position(), version));
+        }
+    }
+
+    /** Checks what follows the last record. Returns false if the file has no checksum. */
+    public boolean checkEnd() {
+        MemorySegment covered = content.asSlice(0, position());
+        long checksum = version < FIRST_VERSION_WITH_CHECKSUM ? 0 : input.signed(Long.BYTES);
+        require(checksum == 0 || checksum == Crc64.of(covered), "its checksum is wrong");
+        require(input.remaining() == 0, "data follows the snapshot, as in an append-only file");
+        return checksum != 0;
+    }
+
+    private @Nullable Part read() {
+        long deadline = RdbValue.NO_DEADLINE;
+        for (int code = input.next(); code != Codes.END; code = input.next()) {
+            switch (code) {
+                case Codes.DEADLINE_MILLIS -> deadline = Math.max(0, input.signed(Long.BYTES));
+                case Codes.DEADLINE_SECONDS -> deadline = 1000 * input.unsigned(Integer.BYTES);
+                case Codes.FREQUENCY -> input.skip(1);
+                case Codes.IDLE_TIME -> input.skipLengths(1);
+                case Codes.DATABASE_SIZES -> input.skipLengths(2);
+                case Codes.SLOT_SIZES -> input.skipLengths(3);
+                case Codes.DATABASE -> {
+                    long index = input.length();
+                    require(index >>> 31 == 0, "a database's number is out of range");
+                    database = (int) index;
+                }
+                default -> {
+                    return part(code, deadline);
+                }
+            }
+        }
+        return null;
+    }
+
+    private Part part(int code, long deadline) {
+        return switch (code) {
+            case Codes.LIBRARY -> new Library(input.string());
+            case Codes.PROPERTY -> new Property(Text.of(input.string()), Text.of(input.string()));
+            case Codes.MODULE_STATE ->
+                    new ModuleState(
+                            ValueReader.moduleType(input), ValueReader.skipModuleFields(input));
+            case Codes.METADATA_OR_IMPORT ->
+                    throw new RdbException(
+                            version >= Codes.VALKEY_9_0
+                                    ? "it was saved while slots were being imported"
+                                    : "a module's metadata of keys is not supported");
+            default -> {
+                ValueReader.checkType(code, version);
+                yield new Key(database, input.string(), deadline, ValueReader.read(input, code));
+            }
+        };
+    }
+}

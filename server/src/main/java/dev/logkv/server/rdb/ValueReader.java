@@ -1,0 +1,91 @@
+package dev.logkv.server.rdb;
+
+/** Chooses the decoder of a value, and skips the values that have none. */
+final class ValueReader {
+    private static final String MODULE_ALPHABET =
+            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+    private ValueReader() {}
+
+    /** Fails for a type whose encoding is unknown, so that not even its end can be found. */
+    static void checkType(int code, int version) {
+        boolean isKnown =
+                version >= Codes.VALKEY_9_0
+                        ? code <= Codes.VALKEY_HASH_DEADLINES
+                        : (code <= Codes.ARRAY && code != Codes.VALKEY_HASH_DEADLINES);
+        if (!isKnown) {
+            throw unknown(code);
+        }
+    }
+
+    static RdbException unknown(int code) {
+        return new RdbException("the record type " + code + " is not supported");
+    }
+
+    /** Checks and consumes a value of a checked type. */
+    static RdbValue read(RdbInput input, int code) {
+        return switch (code) {
+            case Codes.STREAM,
+                    Codes.STREAM_COUNTERS,
+                    Codes.STREAM_ACTIVE_TIMES,
+                    Codes.STREAM_PRODUCERS,
+                    Codes.STREAM_RELEASED ->
+                    new RdbStream(input, code);
+            case Codes.MODULE -> {
+                String type = moduleType(input);
+                skipModuleFields(input);
+                yield new RdbValue.Foreign(type);
+            }
+            case Codes.ARRAY -> {
+                skipArray(input);
+                yield new RdbValue.Foreign("array");
+            }
+            default -> new RdbElements(input, code);
+        };
+    }
+
+    /** Reads an id of nine characters of six bits each, and a version of ten bits. */
+    static String moduleType(RdbInput input) {
+        long id = input.length();
+        var name = new StringBuilder();
+        for (int shift = Long.SIZE - 6; shift >= 10; shift -= 6) {
+            name.append(MODULE_ALPHABET.charAt((int) (id >>> shift) & 0x3f));
+        }
+        return name.toString();
+    }
+
+    /** Skips tagged fields, and returns whether any is a string. */
+    static boolean skipModuleFields(RdbInput input) {
+        boolean hasStrings = false;
+        for (int tag = input.next(); tag != 0; tag = input.next()) {
+            switch (tag) {
+                case 1, 2 -> input.length();
+                case 3 -> input.skip(Float.BYTES);
+                case 4 -> input.skip(Double.BYTES);
+                case 5 -> {
+                    skipString(input);
+                    hasStrings = true;
+                }
+                default -> throw new RdbException("a module's data is malformed");
+            }
+        }
+        return hasStrings;
+    }
+
+    private static void skipArray(RdbInput input) {
+        long count = input.count();
+        input.skipLengths(input.length() == 0 ? 0 : 1); // the position of insertions
+        for (long i = 0; i < count; i++) {
+            input.length(); // the index
+            switch (input.next()) {
+                case 0, 3 -> skipString(input);
+                case 1, 2 -> input.skip(Long.BYTES);
+                default -> throw new RdbException("an array is malformed");
+            }
+        }
+    }
+
+    private static void skipString(RdbInput input) {
+        input.string(RdbElements.PART_BYTES, _ -> {});
+    }
+}
