@@ -307,8 +307,12 @@ public final class InfoCommand {
     private static void database(Report report, int index, List<Database.Counts> parts) {
         long keys = parts.stream().mapToLong(Database.Counts::keys).sum();
         long expiring = parts.stream().mapToLong(Database.Counts::expiring).sum();
+        long hashes = parts.stream().mapToLong(Database.Counts::withFieldDeadlines).sum();
         if (keys > 0) {
-            report.add("db" + index, "keys=" + keys + ",expires=" + expiring + ",avg_ttl=0");
+            String subexpiry = hashes == 0 ? "" : ",subexpiry=" + hashes;
+            report.add(
+                    "db" + index,
+                    "keys=" + keys + ",expires=" + expiring + ",avg_ttl=0" + subexpiry);
         }
     }
 }

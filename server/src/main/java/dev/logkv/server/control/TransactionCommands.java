@@ -131,7 +131,7 @@ public final class TransactionCommands {
             Item item = call.database().item(name);
             Key key = item.key();
             boolean exists = item.exists();
-            long deadline = item.deadline();
+            long deadline = item.nextDeadline();
             // Deferred, so that the lookup's deletion of an expired key does not count as a change.
             call.defer(() -> Execution.of(call).watch(key, exists, deadline));
         }

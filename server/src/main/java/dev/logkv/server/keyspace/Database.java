@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
 public final class Database {
 
     /**
-     * The number of keys, and of those with a deadline. Both include expired keys until deletion.
+     * The number of keys, of those with a deadline, and of hashes with field deadlines. All include
+     * expired keys until deletion.
      */
-    public record Counts(long keys, long expiring) {}
+    public record Counts(long keys, long expiring, long withFieldDeadlines) {
+        boolean hasDeadlines() {
+            return expiring != 0 || withFieldDeadlines != 0;
+        }
+    }
 
     /** The buckets in which a database has its {@link #partitionRange}. */
     public static final List<String> BUCKETS =
@@ -35,6 +40,9 @@ public final class Database {
     private static final int HASH_BITS = Keyspace.CURSOR_BITS - Slots.BITS;
     private static final long POSITIONS = 1L << Keyspace.CURSOR_BITS;
     private static final byte[] COUNTS_PREFIX = Text.bytes("counts");
+
+    /** Marks the position in an expiry entry for a hash's fields. On disk: never change. */
+    private static final byte FIELDS_MARK = (byte) 0x80;
 
     /** {@link #randomKey} chooses among this many neighbors, which evens out the gaps. */
     private static final int RANDOM_NEIGHBORS = 16;
@@ -107,7 +115,7 @@ public final class Database {
      */
     public long scanNames(
             long cursor, long count, Predicate<byte[]> wanted, Consumer<byte[]> visitor) {
-        boolean mayExpire = counts().expiring() != 0;
+        boolean mayExpire = counts().hasDeadlines();
         Consumer<Item> itemVisitor = item -> visitor.accept(item.name());
         return scanEntries(
                 cursor,
@@ -146,10 +154,11 @@ public final class Database {
     public Counts counts() {
         byte[] stored = bucket(Layout.STATE).get(countsKey());
         if (stored == null) {
-            return new Counts(0, 0);
+            return new Counts(0, 0, 0);
         }
         ByteBuffer fields = ByteBuffer.wrap(stored);
-        return new Counts(fields.getLong(), fields.getLong());
+        return new Counts(
+                fields.getLong(), fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0);
     }
 
     /** Returns the keys of its entries in each of the {@link #BUCKETS}. */
@@ -176,7 +185,7 @@ public final class Database {
      * @param after a lower bound for the entries, exclusive
      */
     public void visitDue(byte[] after, Predicate<byte[]> visitor) {
-        if (counts().expiring() == 0) {
+        if (!counts().hasDeadlines()) {
             return;
         }
         Range due = Range.to(inPartition(Bytes.ofLong(keyspace.now()))).after(inPartition(after));
@@ -192,15 +201,24 @@ public final class Database {
      * Removes an entry that {@link #visitDue} has found, and deletes its key if that has expired.
      * After a repair of the store, the key may be missing or have another deadline.
      *
+     * @param fieldSweep deletes expired fields of a hash that has live ones too. The entry stays if
+     *     it leaves fields with that deadline
      * @return the length of the key's name
      */
-    public int expire(byte[] due) {
+    public int expire(byte[] due, Consumer<Item> fieldSweep) {
         byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
+        boolean isForFields = (entryKey[1] & FIELDS_MARK) != 0;
+        entryKey[1] &= ~FIELDS_MARK;
         Item item =
                 new Item(this, storedName(entryKey), entryKey)
                         .readHeader(bucket(Layout.KEYS).get(entryKey));
         item.deleteIfExpired();
-        bucket(Layout.EXPIRY).delete(inPartition(due));
+        if (isForFields && item.mayHaveExpiredFields()) {
+            fieldSweep.accept(item);
+        }
+        if (!isForFields || item.earliestFieldDeadline() != ByteBuffer.wrap(due).getLong()) {
+            bucket(Layout.EXPIRY).delete(inPartition(due));
+        }
         return item.name().length;
     }
 
@@ -214,29 +232,45 @@ public final class Database {
 
     /** Updates the counts and the expiry index for a key that was created, changed or deleted. */
     void reindex(byte[] entryKey, int moreKeys, long oldDeadline, long newDeadline) {
-        int moreExpiring = 0;
-        if (oldDeadline != newDeadline && oldDeadline != Item.NO_DEADLINE) {
-            bucket(Layout.EXPIRY).delete(expiryKey(entryKey, oldDeadline));
-            moreExpiring--;
-        }
-        if (oldDeadline != newDeadline && newDeadline != Item.NO_DEADLINE) {
-            bucket(Layout.EXPIRY).put(expiryKey(entryKey, newDeadline), Bytes.EMPTY);
-            moreExpiring++;
-        }
-        if (moreKeys != 0 || moreExpiring != 0) {
-            Counts counts = counts();
-            bucket(Layout.STATE)
-                    .put(
-                            countsKey(),
-                            ByteBuffer.allocate(2 * Long.BYTES)
-                                    .putLong(counts.keys() + moreKeys)
-                                    .putLong(counts.expiring() + moreExpiring)
-                                    .array());
-        }
+        count(moreKeys, moveExpiryEntry(entryKey, oldDeadline, newDeadline), 0);
+    }
+
+    /** Does the same for the earliest deadline of a hash's fields. */
+    void reindexFields(byte[] entryKey, long oldDeadline, long newDeadline) {
+        byte[] marked = entryKey.clone();
+        marked[1] |= FIELDS_MARK;
+        count(0, 0, moveExpiryEntry(marked, oldDeadline, newDeadline));
     }
 
     BucketView bucket(String name) {
         return keyspace.overlay().bucket(name);
+    }
+
+    /** Returns the change in the number of entries. */
+    private int moveExpiryEntry(byte[] entryKey, long oldDeadline, long newDeadline) {
+        int more = 0;
+        if (oldDeadline != newDeadline && oldDeadline != Item.NO_DEADLINE) {
+            bucket(Layout.EXPIRY).delete(expiryKey(entryKey, oldDeadline));
+            more--;
+        }
+        if (oldDeadline != newDeadline && newDeadline != Item.NO_DEADLINE) {
+            bucket(Layout.EXPIRY).put(expiryKey(entryKey, newDeadline), Bytes.EMPTY);
+            more++;
+        }
+        return more;
+    }
+
+    private void count(int moreKeys, int moreExpiring, int moreHashes) {
+        if (moreKeys != 0 || moreExpiring != 0 || moreHashes != 0) {
+            Counts old = counts();
+            long hashes = old.withFieldDeadlines() + moreHashes;
+            ByteBuffer stored = ByteBuffer.allocate((hashes == 0 ? 2 : 3) * Long.BYTES);
+            stored.putLong(old.keys() + moreKeys).putLong(old.expiring() + moreExpiring);
+            if (hashes != 0) {
+                stored.putLong(hashes);
+            }
+            bucket(Layout.STATE).put(countsKey(), stored.array());
+        }
     }
 
     private Item read(byte[] name) {

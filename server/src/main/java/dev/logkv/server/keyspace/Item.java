@@ -29,12 +29,14 @@ public final class Item {
     private static final int HAS_DEADLINE = 0x10;
     private static final int HAS_ID = 0x20;
     private static final int HAS_NAME = 0x40;
+    private static final int HAS_FIELD_DEADLINES = 0x80;
 
     private static final Type[] TYPES = Type.values();
     private static final long NO_ID = 0;
 
     /** The most bytes that precede an entry's body, apart from the content of a long name. */
-    private static final int HEADER_BYTES_MAX = 1 + 2 * Long.BYTES + 2 * Varints.BYTES_MAX;
+    private static final int HEADER_BYTES_MAX =
+            1 + 2 * Long.BYTES + 2 * Varints.BYTES_MAX + FieldDeadlines.Summary.BYTES;
 
     private final Database database;
     private final byte[] entryKey;
@@ -44,12 +46,16 @@ public final class Item {
     private long id = NO_ID;
     private long size;
 
+    /** Null unless this is a hash in which a field has a deadline. */
+    private FieldDeadlines.@Nullable Summary fields;
+
     /** Null in a header. */
     private byte @Nullable [] body = Bytes.EMPTY;
 
     // What the overlay has.
     private boolean stored;
     private long storedDeadline = NO_DEADLINE;
+    private long storedFieldDeadline = NO_DEADLINE;
 
     /** Creates the handle of an absent key. */
     Item(Database database, byte[] name, byte[] entryKey) {
@@ -75,7 +81,7 @@ public final class Item {
     Item readHeader(byte @Nullable [] entryStart) {
         if (entryStart != null) {
             decodeHeader(entryStart);
-            body = null;
+            body = fields == null ? null : Bytes.EMPTY; // such a hash is never inline
         }
         return this;
     }
@@ -117,7 +123,27 @@ public final class Item {
         this.deadline = deadline;
     }
 
-    /** Returns the length of a string or the number of a collection's elements; 0 if absent. */
+    /** Returns the next deadline of the key or of one of its fields, or NO_DEADLINE. */
+    public long nextDeadline() {
+        long next = new FieldDeadlines(this).next();
+        return next == NO_DEADLINE || (deadline != NO_DEADLINE && deadline < next)
+                ? deadline
+                : next;
+    }
+
+    public boolean hasFieldDeadlines() {
+        return fields != null;
+    }
+
+    /** Returns whether fields may have expired that are not deleted yet. */
+    public boolean mayHaveExpiredFields() {
+        return fields != null && fields.earliest() < keyspace().now();
+    }
+
+    /**
+     * Returns the length of a string or the number of a collection's elements; 0 if absent. It
+     * includes a hash's expired fields until their deletion.
+     */
     public long size() {
         return size;
     }
@@ -177,6 +203,11 @@ public final class Item {
      */
     public void save(String event) {
         char eventClass = type.eventClass();
+        tightenFields();
+        if (hasOnlyExpiredFields()) {
+            notifyFieldsExpired(size);
+            size = 0;
+        }
         boolean empty = size == 0 && type != Type.STRING && type != Type.STREAM;
         if (empty) {
             boolean existed = stored;
@@ -194,6 +225,7 @@ public final class Item {
     /** Writes the entry, whose type must be set. */
     public void save() {
         assert exists();
+        tightenFields();
         database.bucket(Layout.KEYS).put(entryKey, encode());
         modified(true);
     }
@@ -269,6 +301,7 @@ public final class Item {
         reset(draft.type);
         id = draft.id;
         size = draft.size;
+        fields = draft.fields;
         body = draft.body;
     }
 
@@ -277,8 +310,26 @@ public final class Item {
         keyspace().events().add(new KeyEvent.Notification(eventClass, event, key()));
     }
 
+    /** Reports that fields of this hash were deleted for their deadlines. */
+    public void notifyFieldsExpired(long count) {
+        keyspace().events().add(new KeyEvent.FieldsExpired(count));
+        notify(Type.HASH.eventClass(), "hexpired");
+    }
+
+    FieldDeadlines.@Nullable Summary fields() {
+        return fields;
+    }
+
+    void setFields(FieldDeadlines.@Nullable Summary fields) {
+        this.fields = fields;
+    }
+
+    long earliestFieldDeadline() {
+        return fields == null ? NO_DEADLINE : fields.earliest();
+    }
+
     boolean hasExpired() {
-        return deadline != NO_DEADLINE && deadline < keyspace().now();
+        return isPastDeadline() || hasOnlyExpiredFields();
     }
 
     /** The deletion is part of the effects, so a clock that goes back cannot revive the key. */
@@ -286,9 +337,28 @@ public final class Item {
         if (hasExpired() && keyspace().keepsExpired()) {
             forget();
             type = Type.NONE;
-        } else if (hasExpired()) {
+        } else if (isPastDeadline()) {
             delete();
             notify('x', "expired");
+        } else if (hasOnlyExpiredFields()) {
+            long count = size;
+            delete();
+            notifyFieldsExpired(count);
+            notify('g', "del");
+        }
+    }
+
+    private boolean isPastDeadline() {
+        return deadline != NO_DEADLINE && deadline < keyspace().now();
+    }
+
+    private boolean hasOnlyExpiredFields() {
+        return fields != null && fields.count() == size && fields.latest() < keyspace().now();
+    }
+
+    private void tightenFields() {
+        if (fields != null && !fields.isTight()) {
+            new FieldDeadlines(this).tighten();
         }
     }
 
@@ -310,6 +380,7 @@ public final class Item {
         type = source.type;
         deadline = source.deadline;
         size = source.size;
+        fields = source.fields;
         body = source.body();
     }
 
@@ -317,11 +388,16 @@ public final class Item {
         deadline = NO_DEADLINE;
         id = NO_ID;
         size = 0;
+        fields = null;
         body = Bytes.EMPTY;
     }
 
     private void modified(boolean nowStored) {
         database.reindex(entryKey, Boolean.compare(nowStored, stored), storedDeadline, deadline);
+        if (storedFieldDeadline != earliestFieldDeadline()) {
+            database.reindexFields(entryKey, storedFieldDeadline, earliestFieldDeadline());
+            storedFieldDeadline = earliestFieldDeadline();
+        }
         keyspace().events().add(new KeyEvent.Modified(key()));
         if (nowStored && !stored) {
             notify('n', "new");
@@ -339,6 +415,7 @@ public final class Item {
                                 + (hasDeadline ? Long.BYTES : 0)
                                 + (id != NO_ID ? Long.BYTES : 0)
                                 + (hasName ? Varints.prefixedLength(name) : 0)
+                                + (fields != null ? FieldDeadlines.Summary.BYTES : 0)
                                 + Varints.length(size)
                                 + body().length);
         entry.put(
@@ -346,7 +423,8 @@ public final class Item {
                         (type.code()
                                 | (hasDeadline ? HAS_DEADLINE : 0)
                                 | (id != NO_ID ? HAS_ID : 0)
-                                | (hasName ? HAS_NAME : 0)));
+                                | (hasName ? HAS_NAME : 0)
+                                | (fields != null ? HAS_FIELD_DEADLINES : 0)));
         if (hasDeadline) {
             entry.putLong(deadline);
         }
@@ -355,6 +433,9 @@ public final class Item {
         }
         if (hasName) {
             Varints.putPrefixed(entry, name);
+        }
+        if (fields != null) {
+            fields.write(entry);
         }
         Varints.put(entry, size);
         return entry.put(body()).array();
@@ -370,9 +451,11 @@ public final class Item {
         if ((flags & HAS_NAME) != 0) {
             name = Varints.getPrefixed(entry);
         }
+        fields = (flags & HAS_FIELD_DEADLINES) == 0 ? null : FieldDeadlines.Summary.read(entry);
         size = Varints.get(entry);
         stored = true;
         storedDeadline = deadline;
+        storedFieldDeadline = earliestFieldDeadline();
         return entry.position();
     }
 }

@@ -9,6 +9,9 @@ public sealed interface KeyEvent {
     /** A change that concerns only the clients that wait for a key, not those that watch it. */
     record Signaled(Key key) implements KeyEvent {}
 
+    /** Fields of a hash were deleted for their deadlines. */
+    record FieldsExpired(long count) implements KeyEvent {}
+
     /** Any key of a database may have changed. */
     record Replaced(int database) implements KeyEvent {}
 

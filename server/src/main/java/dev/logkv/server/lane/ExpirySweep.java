@@ -2,18 +2,21 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.hash.HashValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Deletes expired keys that no command touches. It runs in a round of its own, so its failure never
- * affects a client, and alternates with the clients' rounds while it has a backlog. It skips what
- * it cannot read or delete, and tries that again every minute.
+ * Deletes expired keys that no command touches, and the expired fields of hashes. It runs in a
+ * round of its own, so its failure never affects a client, and alternates with the clients' rounds
+ * while it has a backlog. It skips what it cannot read or delete, and tries that again every
+ * minute.
  *
  * <p>It passes over the keys that miss the cache, has their deletions rehearsed, and continues when
  * those have ended.
@@ -122,24 +125,26 @@ final class ExpirySweep {
 
     /** The names count too: the events retain them, and a long one is not part of the writes. */
     private boolean expire(Database database, byte[] due) {
-        interrupted =
-                visited++ >= KEYS_MAX
-                        || reads.size() >= MISSES_MAX
-                        || keyspace.overlay().bytes() + nameBytes >= bytesMax;
-        if (interrupted) {
-            return false;
-        }
         int index = database.index();
         try {
             // Skipping the entry would also skip those before it that have missed.
-            if (!dispatcher.runInternal(() -> nameBytes += database.expire(due))
+            if (!dispatcher.runInternal(() -> nameBytes += database.expire(due, this::sweepFields))
                     && reads.isEmpty()) {
                 skipped[index] = due;
             }
         } catch (CacheMiss miss) {
-            rehearse(miss, own -> own.database(index).expire(due));
+            rehearse(miss, own -> own.database(index).expire(due, this::sweepFields));
         }
-        return true;
+        interrupted =
+                ++visited >= KEYS_MAX
+                        || reads.size() >= MISSES_MAX
+                        || keyspace.overlay().bytes() + nameBytes >= bytesMax;
+        return !interrupted;
+    }
+
+    /** Leaves expired fields only if the round is full. Loaders call this too. */
+    private void sweepFields(Item hash) {
+        new HashValue(hash).deleteExpired(() -> hash.keyspace().overlay().bytes() < bytesMax);
     }
 
     private void rehearse(CacheMiss miss, Consumer<Keyspace> work) {

@@ -36,18 +36,22 @@ record KeyEvents(
                 case KeyEvent.Modified(Key key) -> {
                     // An expiry, whose notification follows, is not the client's own change.
                     boolean expired = i + 1 < events.size() && isExpiry(events.get(i + 1));
-                    statistics.add(Counter.EXPIRED_KEYS, expired ? 1 : 0);
                     watches.modified(key);
                     blocked.modified(key);
                     tracking.modified(key, expired ? null : origin, outbox);
                 }
+                case KeyEvent.FieldsExpired(long count) ->
+                        statistics.add(Counter.EXPIRED_SUBKEYS, count);
                 case KeyEvent.Signaled(Key key) -> blocked.modified(key);
                 case KeyEvent.Replaced(int database) -> {
                     watches.replaced(database, this::exists);
                     blocked.replaced(database);
                     tracking.replaced();
                 }
-                case KeyEvent.Notification notification -> publisher.notify(notification);
+                case KeyEvent.Notification notification -> {
+                    statistics.add(Counter.EXPIRED_KEYS, isExpiry(notification) ? 1 : 0);
+                    publisher.notify(notification);
+                }
                 case KeyEvent.Deferred(Runnable action) -> action.run();
             }
         }
@@ -68,7 +72,8 @@ record KeyEvents(
     }
 
     private static boolean isExpiry(KeyEvent event) {
-        return event instanceof KeyEvent.Notification notification
-                && notification.eventClass() == 'x';
+        return event instanceof KeyEvent.FieldsExpired
+                || (event instanceof KeyEvent.Notification notification
+                        && notification.eventClass() == 'x');
     }
 }

@@ -26,6 +26,8 @@ public final class Statistics {
         TOTAL_NET_INPUT_BYTES,
         TOTAL_NET_OUTPUT_BYTES,
         EXPIRED_KEYS,
+        /** Fields of hashes that were deleted for their deadlines. */
+        EXPIRED_SUBKEYS,
         KEYSPACE_HITS,
         KEYSPACE_MISSES,
         /** Clients that were closed because their input or their unread output exceeded a limit. */

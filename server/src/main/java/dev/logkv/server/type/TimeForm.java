@@ -24,7 +24,7 @@ public enum TimeForm {
     }
 
     /** Returns the form that a keyword names, or null. */
-    static @Nullable TimeForm named(String keyword) {
+    public static @Nullable TimeForm named(String keyword) {
         return Stream.of(values())
                 .filter(form -> form.name().equals(keyword))
                 .findFirst()
@@ -55,7 +55,13 @@ public enum TimeForm {
                 (absolute ? deadline : deadline - now) + unitMillis / 2, unitMillis);
     }
 
-    private static CommandException invalid(Call call) {
+    /** Like {@link #express}, but rounded up, as Redis does for the fields of a hash. */
+    public long expressRoundedUp(long deadline, long now) {
+        return Math.ceilDiv(absolute ? deadline : deadline - now, unitMillis);
+    }
+
+    /** Returns the error for a time that is out of range. */
+    public static CommandException invalid(Call call) {
         return new CommandException(
                 "ERR invalid expire time in '" + call.command().name() + "' command");
     }

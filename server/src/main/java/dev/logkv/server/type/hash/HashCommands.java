@@ -43,10 +43,7 @@ public final class HashCommands {
                 .key(READ)
                 .ordinary()
                 .runs(call -> list(call, MemberTable.Entry::value));
-        group.read("hlen", 2, "key")
-                .key(ANY)
-                .ordinary(FAST)
-                .runs(call -> call.reply().integer(call.header(1).require(Type.HASH).size()));
+        group.read("hlen", 2, "key").key(ANY).ordinary(FAST).runs(HashCommands::hlen);
         group.read("hexists", 3, "key field")
                 .key(ANY)
                 .ordinary(FAST)
@@ -84,6 +81,11 @@ public final class HashCommands {
                 .key(WRITE)
                 .ordinary(FAST)
                 .runs(call -> MemberCommands.remove(call, hash(call)));
+        FieldExpiryCommands.declare(group);
+    }
+
+    private static void hlen(Call call) {
+        call.reply().integer(new HashValue(call.header(1).require(Type.HASH)).size());
     }
 
     private static void hmget(Call call) {
@@ -153,7 +155,7 @@ public final class HashCommands {
         HashValue hash = hash(call);
         long old = Numbers.parseInteger(digits(call, hash), "ERR hash value is not an integer");
         long sum = Numbers.add(old, increment);
-        hash.put(call.argument(2), Numbers.digits(sum));
+        hash.putKeepingDeadline(call.argument(2), Numbers.digits(sum));
         hash.item().save("hincrby");
         call.reply().integer(sum);
     }
@@ -167,7 +169,7 @@ public final class HashCommands {
         byte[] sum =
                 LongDouble.parse(digits(call, hash), "ERR hash value is not a float")
                         .plus(increment);
-        hash.put(call.argument(2), sum);
+        hash.putKeepingDeadline(call.argument(2), sum);
         hash.item().save("hincrbyfloat");
         call.reply().bulk(sum);
     }
@@ -177,7 +179,7 @@ public final class HashCommands {
         return value == null ? Numbers.digits(0) : value;
     }
 
-    private static HashValue hash(Call call) {
+    static HashValue hash(Call call) {
         return new HashValue(call.item(1, Type.HASH));
     }
 }

@@ -1,2 +1,2 @@
-/** Hashes: member tables without an index. */
+/** Hashes: member tables whose fields may have deadlines. */
 package dev.logkv.server.type.hash;

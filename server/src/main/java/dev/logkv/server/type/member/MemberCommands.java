@@ -41,7 +41,8 @@ public final class MemberCommands {
         long cursor = ScanOptions.cursor(call, 2);
         MemberTable table = lookup.apply(call);
         // Redis ignores the options if the key is absent.
-        ScanOptions options = ScanOptions.parse(call, table.size() == 0 ? call.count() : 3, false);
+        ScanOptions options =
+                ScanOptions.parse(call, table.item().exists() ? 3 : call.count(), false);
         ScanOptions.replyPage(
                 call.reply(),
                 page ->

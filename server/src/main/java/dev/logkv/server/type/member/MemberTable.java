@@ -60,7 +60,7 @@ public abstract class MemberTable {
         return item;
     }
 
-    public final long size() {
+    public long size() {
         return item.size();
     }
 
@@ -69,7 +69,7 @@ public abstract class MemberTable {
     }
 
     /** Returns the length of a member's value without reading it, or -1 if it is absent. */
-    public final long valueLength(byte[] member) {
+    public long valueLength(byte[] member) {
         if (!item.isInline()) {
             return members().valueLength(Names.stored(member));
         }
@@ -85,7 +85,7 @@ public abstract class MemberTable {
                 return false;
             }
             item.setBody(inline.without());
-            item.setSize(size() - 1);
+            item.setSize(item.size() - 1);
             return true;
         }
         byte[] name = Names.stored(member);
@@ -129,7 +129,7 @@ public abstract class MemberTable {
             return members().entry(randomName());
         }
         InlineMembers inline = inline();
-        for (long left = item.keyspace().random().nextLong(size()); left >= 0; left--) {
+        for (long left = item.keyspace().random().nextLong(item.size()); left >= 0; left--) {
             inline.next();
         }
         return new Entry(inline.member(), inline::value);
@@ -145,7 +145,7 @@ public abstract class MemberTable {
     protected abstract boolean unlink(byte[] name);
 
     protected byte[] randomName() {
-        return members().randomName(size());
+        return members().randomName(item.size());
     }
 
     protected final byte @Nullable [] value(byte[] member) {
@@ -167,14 +167,14 @@ public abstract class MemberTable {
         } else {
             link(members().register(member), value);
         }
-        item.setSize(size() + 1);
+        item.setSize(item.size() + 1);
     }
 
     /** Removes a member of a large table that is no longer in the type's index. */
     protected final void removeUnlinked(byte[] name) {
         members().delete(name);
-        item.setSize(size() - 1);
-        if (size() == 0) {
+        item.setSize(item.size() - 1);
+        if (item.size() == 0) {
             item.dropEmptyElements();
         }
     }
@@ -182,16 +182,21 @@ public abstract class MemberTable {
     /** Returns whether the table is inline after a growth, and moves it to elements if not. */
     protected final boolean staysInline(int moreMembers, long moreBytes) {
         if (item.isInline()
-                && (size() + moreMembers > INLINE_MEMBERS_MAX
+                && (item.size() + moreMembers > INLINE_MEMBERS_MAX
                         || item.body().length + moreBytes > INLINE_BYTES_MAX)) {
-            InlineMembers inline = inline();
-            MemberElements members = members();
-            item.setBody(Bytes.EMPTY);
-            for (item.setSize(0); inline.next(); item.setSize(size() + 1)) {
-                link(members.register(inline.member()), inline.value());
-            }
+            moveToElements();
         }
         return item.isInline();
+    }
+
+    /** Moves the members of an inline table to elements. */
+    protected final void moveToElements() {
+        InlineMembers inline = inline();
+        MemberElements members = members();
+        item.setBody(Bytes.EMPTY);
+        for (item.setSize(0); inline.next(); item.setSize(item.size() + 1)) {
+            link(members.register(inline.member()), inline.value());
+        }
     }
 
     protected final InlineMembers inline() {
@@ -202,7 +207,7 @@ public abstract class MemberTable {
         return new MemberElements(item);
     }
 
-    private long visit(long cursor, long count, Predicate<Entry> visitor) {
+    protected long visit(long cursor, long count, Predicate<Entry> visitor) {
         if (!item.isInline()) {
             return members().scan(cursor, count, visitor);
         }

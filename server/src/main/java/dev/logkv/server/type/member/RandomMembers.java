@@ -42,7 +42,7 @@ public final class RandomMembers {
             new RandomMembers(call, lookup.apply(call), null).reply(count);
         } else {
             MemberTable table = lookup.apply(call);
-            call.reply().bulk(table.size() == 0 ? null : table.random().member());
+            call.reply().bulk(table.item().exists() ? table.random().member() : null);
         }
     }
 
