@@ -26,7 +26,9 @@ import dev.logkv.server.node.Node;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.type.bucket.BucketCommands;
 import dev.logkv.server.type.generic.KeyCommands;
+import dev.logkv.server.type.geo.GeoCommands;
 import dev.logkv.server.type.hash.HashCommands;
+import dev.logkv.server.type.hyperloglog.HyperLogLogCommands;
 import dev.logkv.server.type.list.ListCommands;
 import dev.logkv.server.type.set.SetCommands;
 import dev.logkv.server.type.stream.StreamCommands;
@@ -116,10 +118,12 @@ final class Commands {
 
         KeyCommands.declare(table);
         StringCommands.declare(table);
+        HyperLogLogCommands.declare(table);
         HashCommands.declare(table);
         SetCommands.declare(table);
         ListCommands.declare(table);
         SortedSetCommands.declare(table);
+        GeoCommands.declare(table);
         StreamCommands.declare(table, nodeLimits);
 
         TransactionCommands.declare(table);

@@ -43,6 +43,8 @@ class LayerRuleTest {
                     "type.set",
                     "type.zset",
                     "type.stream",
+                    "type.hyperloglog",
+                    "type.geo",
                     "type.bucket",
                     "type.generic",
                     "measure",

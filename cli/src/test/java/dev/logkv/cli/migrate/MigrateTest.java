@@ -122,12 +122,11 @@ class MigrateTest {
         assertThat(result.err())
                 .contains(
                         "not copied: key 'a\\x1b[2J\\n\\xe2\\x80\\xae' of database 0: an element needs",
-                        "not copied: key 'entry' of bucket 'b'",
-                        "copied with a loss: key 'visitors' of database 0: it is a HyperLogLog");
+                        "not copied: key 'entry' of bucket 'b'");
         assertThat(result.out())
                 .contains(
                         "\"complete\":false",
-                        "\"problemCount\":3",
+                        "\"problemCount\":2",
                         "{\"kind\":\"not_copied\",\"bucket\":\"b\",\"key\":\"entry\",");
         assertThat(target.text("DBSIZE")).isEqualTo("3");
         Samples.assertEqual(source, target, List.of("fine", "visitors", "string"));

@@ -51,10 +51,12 @@ public enum Category {
             case GENERIC -> Set.of(KEYSPACE);
             case STRING -> Set.of(STRING);
             case BITMAP -> Set.of(BITMAP);
+            case HYPERLOGLOG -> Set.of(HYPERLOGLOG);
             case HASH -> Set.of(HASH);
             case LIST -> Set.of(LIST);
             case SET -> Set.of(SET);
             case SORTED_SET -> Set.of(SORTEDSET);
+            case GEO -> Set.of(GEO);
             case STREAM -> Set.of(STREAM);
             case TRANSACTIONS -> Set.of(TRANSACTION);
             case SCRIPTING -> Set.of(SCRIPTING);

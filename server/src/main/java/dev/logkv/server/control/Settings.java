@@ -167,6 +167,9 @@ public final class Settings {
                 listpack("zset-max-listpack-value", 0, 64),
                 listpack("list-max-listpack-size", Integer.MIN_VALUE, -2),
                 withoutEffect("list-compress-depth", 0, 0),
+                withoutEffect("hll-sparse-max-bytes", 0, 3000),
+                withoutEffect("set-max-listpack-entries", 0, 128),
+                withoutEffect("set-max-listpack-value", 0, 64),
                 withoutEffect("set-max-intset-entries", 0, 512));
     }
 
@@ -177,7 +180,7 @@ public final class Settings {
     private static Setting withoutEffect(String name, long min, long initial) {
         long[] value = {initial};
         LongConsumer setter = changed -> value[0] = changed;
-        return name.endsWith("-value")
+        return name.endsWith("-value") || name.endsWith("-bytes")
                 ? Setting.memory(name, min, Long.MAX_VALUE, () -> value[0], setter)
                 : Setting.integer(name, min, Long.MAX_VALUE, () -> value[0], setter);
     }

@@ -214,7 +214,7 @@ public final class Keyspace {
         keepsExpired = keeps;
     }
 
-    boolean keepsExpired() {
+    public boolean keepsExpired() {
         return keepsExpired;
     }
 

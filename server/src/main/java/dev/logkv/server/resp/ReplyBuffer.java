@@ -85,10 +85,15 @@ public final class ReplyBuffer {
 
     /** Writes a double; in RESP2, a bulk string. */
     public void real(double value) {
+        real(Numbers.formatDouble(value));
+    }
+
+    /** Writes a double that is already formatted. */
+    public void real(String digits) {
         if (resp3) {
-            line(',', Numbers.formatDouble(value));
+            line(',', digits);
         } else {
-            bulk(Numbers.formatDouble(value));
+            bulk(digits);
         }
     }
 

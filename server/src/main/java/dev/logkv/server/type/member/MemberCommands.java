@@ -64,12 +64,16 @@ public final class MemberCommands {
      * as a draft, so the key may also be a source. The command's name is also that of its event.
      */
     public static void store(Call call, Consumer<Item> builder) {
-        Item destination = call.header(1);
+        store(call, call.header(1), call.command().name(), builder);
+    }
+
+    /** Like {@link #store(Call, Consumer)}, for any destination and event. */
+    public static void store(Call call, Item destination, String event, Consumer<Item> builder) {
         Item draft = destination.draft();
         builder.accept(draft);
         if (draft.exists()) {
             destination.install(draft);
-            destination.save(call.command().name());
+            destination.save(event);
         } else {
             KeyChanges.delete(destination);
         }

@@ -39,7 +39,7 @@ public final class StringValue {
     }
 
     /** Replaces the value like {@link #set}, but keeps the deadline. */
-    static void update(Item item, byte[] value) {
+    public static void update(Item item, byte[] value) {
         long deadline = item.deadline();
         set(item, value);
         item.setDeadline(deadline);
@@ -77,7 +77,7 @@ public final class StringValue {
     }
 
     /** Overwrites a part of the string, which is created or extended. The caller saves the key. */
-    void write(long from, byte[] bytes) {
+    public void write(long from, byte[] bytes) {
         if (from > BYTES_MAX - bytes.length) {
             throw new CommandException(
                     "ERR string exceeds maximum allowed size (proto-max-bulk-len)");

@@ -246,7 +246,7 @@ public final class SortedSetValue extends MemberTable {
         }
     }
 
-    private ScoreCursor open(Selection selection) {
+    ScoreCursor open(Selection selection) {
         return new ScoreCursor(
                 item.isInline() ? inlineSource(selection.reversed()) : indexSource(selection),
                 selection);
