@@ -15,11 +15,15 @@ import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.InfoCommand;
+import dev.logkv.server.control.LatencyCommands;
+import dev.logkv.server.control.MemoryCommands;
+import dev.logkv.server.control.PersistenceCommands;
 import dev.logkv.server.control.PubSubCommands;
 import dev.logkv.server.control.ScriptCommands;
 import dev.logkv.server.control.SentinelCommands;
 import dev.logkv.server.control.ServerCommands;
 import dev.logkv.server.control.Settings;
+import dev.logkv.server.control.ShutdownCommand;
 import dev.logkv.server.control.TrackingCommands;
 import dev.logkv.server.control.TransactionCommands;
 import dev.logkv.server.node.Node;
@@ -55,15 +59,24 @@ final class Commands {
                             .toList());
 
     /** What the handlers that do not work on stored data are created from. */
-    private record Server(Node node, Deployment deployment, @Nullable Scripts scripts) {}
+    private record Server(
+            Node node,
+            Deployment deployment,
+            @Nullable Scripts scripts,
+            ShutdownCommand shutdown,
+            PersistenceCommands persistence) {}
 
     private Commands() {}
 
     /** Fills a server's command table. */
     static void declare(Core core, Deployment deployment) {
+        Node node = core.node();
+        var persistence =
+                new PersistenceCommands(deployment, node.clock(), node.loop(), node.failures());
         declare(
                 core.commands(),
-                Receiver.of(new Server(core.node(), deployment, core.scripts())),
+                Receiver.of(
+                        new Server(node, deployment, core.scripts(), core.shutdown(), persistence)),
                 deployment.cluster() != null,
                 deployment.sentinelName() != null);
     }
@@ -101,8 +114,21 @@ final class Commands {
         ConfigCommands.declare(
                 table, server.map(s -> config(s.node(), s.deployment(), nodeLimits)));
         InfoCommand.declare(table, server.map(s -> info(s, table)));
+        PersistenceCommands.declare(table, server.map(Server::persistence));
+        ShutdownCommand.declare(table, server.map(Server::shutdown));
+        LatencyCommands.declare(table, node.map(n -> new LatencyCommands(n.statistics(), table)));
+        MemoryCommands.declare(
+                table,
+                server.map(
+                        s ->
+                                new MemoryCommands(
+                                        s.node().clients(), s.deployment().stores(), s.scripts())));
         ServerCommands.declare(
-                table, server.map(s -> new ServerCommands(s.node().slowLog(), s.deployment())));
+                table,
+                server.map(
+                        s ->
+                                new ServerCommands(
+                                        s.node().slowLog(), s.node().monitors(), s.deployment())));
         CompactionCommands.declare(
                 table, server.map(s -> new CompactionCommands(s.deployment().compactions())));
         AclCommands.declare(table, node.map(n -> new AclCommands(n.acl(), table)));
@@ -136,6 +162,7 @@ final class Commands {
             Node node, Deployment deployment, StreamNodeLimits nodeLimits) {
         return new ConfigCommands(
                 Settings.of(
+                        node.statistics(),
                         node.clients(),
                         node.slowLog(),
                         node.tracking().table(),
@@ -161,6 +188,7 @@ final class Commands {
                 node.pubSub(),
                 table,
                 server.scripts(),
+                server.persistence(),
                 server.deployment());
     }
 }

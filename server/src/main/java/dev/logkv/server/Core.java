@@ -4,6 +4,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Transport;
+import dev.logkv.server.control.ShutdownCommand;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Stores;
@@ -24,6 +25,7 @@ final class Core {
     private final Lanes lanes;
     private final CommandTable commands = new CommandTable();
     private final @Nullable Scripts scripts;
+    private final ShutdownCommand shutdown = new ShutdownCommand();
     private final Admission admission;
     private final ClusterObserver observer;
 
@@ -72,6 +74,10 @@ final class Core {
 
     CommandTable commands() {
         return commands;
+    }
+
+    ShutdownCommand shutdown() {
+        return shutdown;
     }
 
     /** Returns null if scripts are disabled. */

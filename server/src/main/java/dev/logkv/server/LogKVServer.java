@@ -147,6 +147,9 @@ public final class LogKVServer implements AutoCloseable {
                                 node.slowLog());
         http = port;
         Commands.declare(core, deployment);
+        if (options.hasShutdownCommand()) {
+            core.shutdown().enable(() -> ended.complete(true));
+        }
         core.start();
         listener.startAccepting();
         if (port != null) {
@@ -298,7 +301,8 @@ public final class LogKVServer implements AutoCloseable {
 
     /**
      * Waits until another thread has closed the server, and throws what that call threw. It also
-     * returns when a node is removed from its cluster; the server must still be closed.
+     * returns when a node is removed from its cluster, or after {@linkplain
+     * ServerOptions.Builder#shutdownCommand SHUTDOWN}; the server must still be closed.
      *
      * @throws IllegalStateException if a fatal error ended the server; it must still be closed
      */

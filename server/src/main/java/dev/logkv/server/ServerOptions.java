@@ -46,6 +46,7 @@ public final class ServerOptions {
     private final @Nullable ScriptOptions scripts;
     private final Limits limits;
     private final NotificationClasses notifications;
+    private final boolean hasShutdownCommand;
     private final InstantSource clock;
 
     private ServerOptions(
@@ -56,6 +57,7 @@ public final class ServerOptions {
             @Nullable ScriptOptions scripts,
             Limits limits,
             NotificationClasses notifications,
+            boolean hasShutdownCommand,
             InstantSource clock) {
         var _ = users.source(ports).read(); // fails if they are not safe to serve on these ports
         this.ports = ports;
@@ -65,6 +67,7 @@ public final class ServerOptions {
         this.scripts = scripts;
         this.limits = limits;
         this.notifications = notifications;
+        this.hasShutdownCommand = hasShutdownCommand;
         this.clock = clock;
     }
 
@@ -101,6 +104,7 @@ public final class ServerOptions {
                 scripts,
                 limits,
                 notifications,
+                hasShutdownCommand,
                 clock);
     }
 
@@ -118,6 +122,10 @@ public final class ServerOptions {
 
     NotificationClasses notifications() {
         return notifications;
+    }
+
+    boolean hasShutdownCommand() {
+        return hasShutdownCommand;
     }
 
     /** Returns null if scripts are disabled. */
@@ -178,6 +186,7 @@ public final class ServerOptions {
         private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
         private InstantSource clock = InstantSource.system();
         private NotificationClasses notifications = NotificationClasses.NONE;
+        private boolean hasShutdownCommand;
         private boolean scripts;
         private InterpreterProvider interpreter = ScriptOptions::fromClassPath;
         private Duration scriptTimeMax = Duration.ofSeconds(5);
@@ -337,6 +346,15 @@ public final class ServerOptions {
                                 + "'; must be letters of Ag$lshzxeKEtmdn");
             }
             notifications = parsed;
+            return this;
+        }
+
+        /**
+         * Sets whether clients may send {@code SHUTDOWN}, which they may not by default. It makes
+         * {@link LogKVServer#awaitClose} return, and the program must then close the server.
+         */
+        public Builder shutdownCommand(boolean enabled) {
+            hasShutdownCommand = enabled;
             return this;
         }
 
@@ -590,6 +608,7 @@ public final class ServerOptions {
                     scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
                     Limits.of(clientsMax, memoryBytes, roundNanosMax),
                     notifications,
+                    hasShutdownCommand,
                     clock);
         }
 

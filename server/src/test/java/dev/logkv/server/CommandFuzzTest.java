@@ -38,6 +38,7 @@ class CommandFuzzTest {
     private static final Set<String> IRREGULAR =
             Set.of(
                     "quit",
+                    "monitor",
                     "multi",
                     "client|pause",
                     "client|kill",

@@ -43,6 +43,19 @@ class NodeLifecycleTest {
     }
 
     @Test
+    void shutdown_afterASave_handsTheShardsOver() {
+        node.restart(1, options -> options.shutdownCommand(true));
+        node.expect("SAVE", "+OK");
+        node.expect("WAITAOF 1 1 0", "[:1, :1]");
+        RespClient client = node.send("SHUTDOWN");
+        node.server().awaitClose();
+        node.server().close();
+
+        assertThat(client.read()).isEqualTo("closed");
+        assertThat(node.cluster().topology().shardOf(0).leader()).isEqualTo(FakeCluster.OTHER);
+    }
+
+    @Test
     void awaitClose_whenTheNodeIsRemoved_returns() {
         node.cluster().observer().removed();
         node.server().awaitClose();

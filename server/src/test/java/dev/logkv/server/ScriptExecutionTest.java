@@ -62,7 +62,7 @@ class ScriptExecutionTest {
     void scriptCommands_disabled_nameTheFlagAndFailATransaction() {
         server.restart(_ -> {});
         String disabled =
-                "-ERR scripts are disabled; start the server with --scripts to enable them";
+                "-ERR scripts are disabled; start the server with --scripts to enable them, or embed it with ServerOptions.Builder.scripts(true)";
 
         server.expect("EVALSHA " + PING_SHA + " 0", disabled);
         server.expect("SCRIPT LOAD PING", disabled);

@@ -100,6 +100,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         } catch (IllegalArgumentException e) {
             throw CommandFailure.usage("--notify-keyspace-events: " + e.getMessage());
         }
+        options.shutdownCommand(true);
         addScripts(given.scripts, options);
         NodeOptions.add(given.node, bind, isMember, password, streams, options);
         String protection =

@@ -14,6 +14,8 @@ public enum Route {
      * {@link #EVERY_SHARD}, and a node that leads none serves it from its replicas.
      */
     BY_CURSOR,
+    /** On the shard of the slot that follows its subcommand. */
+    BY_SLOT,
     /** Like {@link #BY_KEYS}, but a request without keys stays in its client's lane. */
     CURRENT_LANE,
     /** In the home lane, which alone changes subscriptions. */

@@ -17,6 +17,8 @@ public final class ClientSession {
     private byte[] libraryName = Bytes.EMPTY;
     private byte[] libraryVersion = Bytes.EMPTY;
     private boolean noEvict;
+    private boolean noTouch;
+    private boolean monitoring;
     private boolean readOnly;
     private @Nullable Transaction transaction;
     private @Nullable Tracker tracker;
@@ -125,6 +127,24 @@ public final class ClientSession {
         this.noEvict = noEvict;
     }
 
+    /** Returns whether its commands, except {@code TOUCH}, do not count as a use of their keys. */
+    public boolean isNoTouch() {
+        return noTouch;
+    }
+
+    public void setNoTouch(boolean noTouch) {
+        this.noTouch = noTouch;
+    }
+
+    /** Returns whether it has sent {@code MONITOR}. */
+    public boolean isMonitoring() {
+        return monitoring;
+    }
+
+    public void setMonitoring(boolean monitoring) {
+        this.monitoring = monitoring;
+    }
+
     /** Returns whether a replica that does not lead may serve reads, which may be stale. */
     public boolean isReadOnly() {
         return readOnly;
@@ -230,6 +250,7 @@ public final class ClientSession {
         boolean savedResp3 = resp3;
         byte[][] savedNames = {name, libraryName, libraryVersion};
         boolean savedNoEvict = noEvict;
+        boolean savedNoTouch = noTouch;
         boolean savedReadOnly = readOnly;
         long savedMuted = lastMutedRequest;
         return () -> {
@@ -240,6 +261,7 @@ public final class ClientSession {
             libraryName = savedNames[1];
             libraryVersion = savedNames[2];
             noEvict = savedNoEvict;
+            noTouch = savedNoTouch;
             readOnly = savedReadOnly;
             lastMutedRequest = savedMuted;
         };

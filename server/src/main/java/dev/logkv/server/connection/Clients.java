@@ -149,6 +149,7 @@ public final class Clients {
                                     !client.hasOwner()
                                             && !client.isWaiting()
                                             && !client.session().isSubscribed()
+                                            && !client.session().isMonitoring()
                                             && !client.transport().isInProcess())
                     .toList()
                     .forEach(this::kill);
@@ -173,6 +174,14 @@ public final class Clients {
                             victim.input().countedBytes(),
                             limits.commandBytesMax(),
                             limits.totalBytesMax()));
+        }
+    }
+
+    /** Sends output that belongs to no round. No round may be running. */
+    public void send(Client client, byte[] bytes) {
+        write(client, bytes, 0, bytes.length);
+        if (!client.output().isClosing()) {
+            client.output().flush();
         }
     }
 
@@ -234,7 +243,8 @@ public final class Clients {
         return limits;
     }
 
-    void killForOutput(Client client) {
+    /** Closes a connection that cannot keep up with its output, and logs that. */
+    public void killForOutput(Client client) {
         if (!byId.containsKey(client.id())) {
             return;
         }

@@ -33,6 +33,7 @@ public final class Gather {
     private long sum;
     private ReplyReader.Type type = ReplyReader.Type.NIL;
     private boolean wrote;
+    private boolean hasBegun;
     private @Nullable String error;
 
     /** The shards come in a random order, for the sake of {@code RANDOMKEY}. */
@@ -42,6 +43,11 @@ public final class Gather {
         var shuffled = new ArrayList<>(slots);
         Collections.shuffle(shuffled, random);
         this.slots = new ArrayDeque<>(shuffled);
+    }
+
+    /** Returns whether any shard has replied. */
+    public boolean hasBegun() {
+        return hasBegun;
     }
 
     public boolean isComplete() {
@@ -61,6 +67,7 @@ public final class Gather {
     /** Adds the next shard's encoded reply, after its commit. */
     void add(byte[] reply, boolean hasWritten) {
         slots.remove();
+        hasBegun = true;
         wrote |= hasWritten;
         var input = new ReplyReader(ByteBuffer.wrap(reply));
         type = input.next();

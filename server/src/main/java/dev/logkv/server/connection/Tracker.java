@@ -2,7 +2,7 @@ package dev.logkv.server.connection;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
-import java.util.List;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /** How one client has turned on client-side caching. */
@@ -24,7 +24,7 @@ public final class Tracker {
     public static final long NO_REDIRECT = 0;
 
     private final Mode mode;
-    private final List<String> prefixes;
+    private final NavigableSet<String> prefixes;
     private final long redirect;
     private final boolean noLoop;
     private boolean overridden;
@@ -33,11 +33,12 @@ public final class Tracker {
     /**
      * Creates a tracker.
      *
-     * @param prefixes with one character per byte
+     * @param prefixes with one character per byte. The set passes from one tracker of a client to
+     *     the next, and the node's tracking changes it
      * @param redirect the id of the client that gets the messages, or {@link #NO_REDIRECT}
      * @param noLoop whether the client is not told of its own changes
      */
-    public Tracker(Mode mode, List<String> prefixes, long redirect, boolean noLoop) {
+    public Tracker(Mode mode, NavigableSet<String> prefixes, long redirect, boolean noLoop) {
         this.mode = mode;
         this.prefixes = prefixes;
         this.redirect = redirect;
@@ -48,7 +49,7 @@ public final class Tracker {
         return mode;
     }
 
-    public List<String> prefixes() {
+    public NavigableSet<String> prefixes() {
         return prefixes;
     }
 

@@ -174,7 +174,7 @@ public final class AclCommands {
         reply.array(entries.size());
         for (DenialLog.Entry entry : entries) {
             DenialLog.Event event = entry.event();
-            reply.map(7);
+            reply.map(10);
             reply.bulk("count");
             reply.integer(entry.count());
             List.of(
@@ -190,13 +190,19 @@ public final class AclCommands {
             reply.real(Math.max(0, call.now() - entry.millis()) / 1000.0);
             reply.bulk("client-info");
             reply.bulk(entry.client());
+            reply.bulk("entry-id");
+            reply.integer(entry.id());
+            reply.bulk("timestamp-created");
+            reply.integer(entry.firstMillis());
+            reply.bulk("timestamp-last-updated");
+            reply.integer(entry.millis());
         }
     }
 
     private void load(Call call) {
         if (!acl.hasFile()) {
             throw new CommandException(
-                    "ERR This Redis instance is not configured to use an ACL file. Start the server with --acl-file FILE");
+                    "ERR This Redis instance is not configured to use an ACL file. Start the server with --acl-file FILE, or embed it with ServerOptions.Builder.aclFile");
         }
         Execution.of(call).replyLater(() -> acl.reload(Client.of(call)), (reply, _) -> reply.ok());
     }

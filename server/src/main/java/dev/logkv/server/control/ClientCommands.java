@@ -44,6 +44,10 @@ public final class ClientCommands {
                 .noKeys()
                 .admin()
                 .runs(ClientCommands::setNoEvict);
+        group.connection("client|no-touch", 3, "<ON | OFF>")
+                .noKeys()
+                .ordinary()
+                .runs(ClientCommands::setNoTouch);
         group.connection("client|reply", 3, "<ON | OFF | SKIP>")
                 .noKeys()
                 .ordinary(NETWORK_ONLY)
@@ -118,6 +122,11 @@ public final class ClientCommands {
 
     private static void setNoEvict(Call call) {
         Client.of(call).session().setNoEvict(choice(call, 2, "ON", "OFF"));
+        call.reply().ok();
+    }
+
+    private static void setNoTouch(Call call) {
+        Client.of(call).session().setNoTouch(choice(call, 2, "ON", "OFF"));
         call.reply().ok();
     }
 

@@ -17,7 +17,9 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology.Member;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 
 /** The commands of Redis Cluster's clients, and those of a cluster's operator. */
 public final class ClusterCommands {
@@ -54,6 +56,7 @@ public final class ClusterCommands {
     public static void declare(CommandTable table, Receiver<ClusterCommands> self) {
         Rows group = table.group(Group.SERVER);
         declareForClients(group, self);
+        SlotCommands.declare(group);
         declareForOperators(group, self);
     }
 
@@ -86,6 +89,10 @@ public final class ClusterCommands {
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
                 .runs(self, ClusterCommands::myId);
+        group.node("cluster|myshardid", 2, "")
+                .noKeys()
+                .ordinary(IN_SCRIPTS)
+                .runs(self, ClusterCommands::myShardId);
         group.node("cluster|keyslot", 3, "key")
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
@@ -155,6 +162,17 @@ public final class ClusterCommands {
 
     private void myId(Call call) {
         call.reply().bulk(cluster.topology().self());
+    }
+
+    /** A master and its replicas must agree, so this names the first shard of the node's master. */
+    private void myShardId(Call call) {
+        Roles roles = roles();
+        Member master = Objects.requireNonNullElse(roles.masterOf(roles.self()), roles.self());
+        call.reply()
+                .bulk(
+                        roles.topology().clusterId().toString().replace("-", "")
+                                + HexFormat.of()
+                                        .toHexDigits(roles.shardsOf(master).getFirst().index()));
     }
 
     private void status(Call call) {

@@ -170,6 +170,7 @@ public final class ConnectionCommands {
         client.session().setName(Bytes.EMPTY);
         client.session().setReplying(true);
         client.session().setNoEvict(false);
+        client.session().setNoTouch(false);
         client.session().setUser(acl.initialUser(client.transport()));
         call.reply().status("RESET");
     }

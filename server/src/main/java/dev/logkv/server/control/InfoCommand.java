@@ -58,6 +58,7 @@ public final class InfoCommand {
     private final @Nullable Scripts scripts;
     private final Statistics statistics;
     private final Deployment deployment;
+    private final PersistenceCommands persistence;
     private final long startNanos = System.nanoTime();
     private final byte[] runId = new byte[RUN_ID_BYTES];
     private final List<Section> sections =
@@ -82,12 +83,14 @@ public final class InfoCommand {
             PubSub pubSub,
             CommandTable commands,
             @Nullable Scripts scripts,
+            PersistenceCommands persistence,
             Deployment deployment) {
         this.clients = clients;
         this.tracking = tracking;
         this.pubSub = pubSub;
         this.commands = commands;
         this.scripts = scripts;
+        this.persistence = persistence;
         this.statistics = statistics;
         this.deployment = deployment;
         new SplittableRandom().nextBytes(runId);
@@ -171,12 +174,11 @@ public final class InfoCommand {
         report.add("maxmemory_policy", "noeviction");
     }
 
-    private static void persistence(Report report) {
+    private void persistence(Report report) {
         report.add("loading", 0);
         report.add("async_loading", 0);
-        report.add("rdb_bgsave_in_progress", 0);
+        persistence.writeInfo(report);
         report.add("aof_enabled", 1);
-        report.add("aof_rewrite_in_progress", 0);
         report.add("aof_rewrite_scheduled", 0);
     }
 

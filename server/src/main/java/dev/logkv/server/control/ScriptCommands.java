@@ -57,6 +57,7 @@ public final class ScriptCommands {
                 .noKeys()
                 .ordinary()
                 .runs(self, ScriptCommands::flush);
+        group.connection("script|debug", 3, "NO").noKeys().ordinary().runs(ScriptCommands::debug);
         group.node("script|kill", 2, "").noKeys().ordinary().runs(ScriptCommands::kill);
     }
 
@@ -86,6 +87,13 @@ public final class ScriptCommands {
             throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
         scripts().flush();
+        call.reply().ok();
+    }
+
+    private static void debug(Call call) {
+        if (!call.keyword(2).equals("NO")) {
+            throw new CommandException("ERR there is no Lua debugger; use redis.log or MONITOR");
+        }
         call.reply().ok();
     }
 

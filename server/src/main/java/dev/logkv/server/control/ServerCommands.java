@@ -6,10 +6,15 @@ import static dev.logkv.server.command.Flag.NAMES_LEADER;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -17,16 +22,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** The slow log, the time, the role in replication, and the answer to a flush of functions. */
+/**
+ * The slow log and monitors, the time, the role in replication, and the answer to a flush of
+ * functions.
+ */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
     private final Deployment deployment;
     private final SlowLog slowLog;
+    private final Monitors monitors;
 
-    public ServerCommands(SlowLog slowLog, Deployment deployment) {
+    public ServerCommands(SlowLog slowLog, Monitors monitors, Deployment deployment) {
         this.deployment = deployment;
         this.slowLog = slowLog;
+        this.monitors = monitors;
     }
 
     public static void declare(CommandTable table, Receiver<ServerCommands> self) {
@@ -40,6 +50,16 @@ public final class ServerCommands {
                 .noKeys()
                 .admin()
                 .runs(self, ServerCommands::resetSlowLog);
+        group.connection("monitor", 1, "")
+                .noKeys()
+                .admin(Flag.NETWORK_ONLY)
+                .runs(self, ServerCommands::monitor);
+        group.node("module|list", 2, "").noKeys().admin().runs(call -> call.reply().array(0));
+        group.node("lolwut", -1, "[VERSION version]")
+                .noKeys()
+                .ordinary(FAST, IN_SCRIPTS)
+                .about(Category.READ)
+                .runs(ServerCommands::version);
         group.node("time", 1, "").noKeys().ordinary(FAST, IN_SCRIPTS).runs(ServerCommands::time);
         group.node("role", 1, "")
                 .noKeys()
@@ -93,6 +113,28 @@ public final class ServerCommands {
     private void resetSlowLog(Call call) {
         slowLog.clear();
         call.reply().ok();
+    }
+
+    /** The lines begin after the commit, so that none precedes the reply. */
+    private void monitor(Call call) {
+        Client client = Client.of(call);
+        Command command = call.command();
+        byte[][] request = call.request();
+        Execution.of(call)
+                .afterCommit(
+                        () -> monitors.add(client, user -> user.check(command, request) == null));
+        client.session().setMonitoring(true);
+        call.reply().ok();
+    }
+
+    private static void version(Call call) {
+        call.reply()
+                .verbatim(
+                        "LogKV "
+                                + InfoCommand.version()
+                                + ", with the replies of Redis ver. "
+                                + ConnectionCommands.REDIS_VERSION
+                                + "\n");
     }
 
     private void role(Call call) {

@@ -2,6 +2,7 @@ package dev.logkv.server.control;
 
 import dev.logkv.Durability;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.SlowLog;
@@ -25,6 +26,7 @@ public final class Settings {
     private Settings() {}
 
     public static List<Setting> of(
+            Statistics statistics,
             Clients clients,
             SlowLog slowLog,
             TrackingTable tracked,
@@ -34,6 +36,7 @@ public final class Settings {
         return Stream.of(
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
+                        LatencyCommands.settings(statistics),
                         fixed(deployment),
                         encodingThresholds())
                 .flatMap(List::stream)

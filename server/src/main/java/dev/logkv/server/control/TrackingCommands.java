@@ -91,16 +91,16 @@ public final class TrackingCommands {
             next =
                     new Tracker(
                             mode,
-                            mode == Mode.BCAST
-                                    ? merge(
-                                            previous == null ? List.of() : previous.prefixes(),
-                                            prefixes)
-                                    : List.of(),
+                            previous == null ? new TreeSet<>() : previous.prefixes(),
                             redirect,
                             noLoop);
         }
         Execution.of(call).onUndo(() -> tracking.set(client, previous));
         tracking.set(client, next);
+        if (next != null && next.mode() == Mode.BCAST) {
+            Execution.of(call)
+                    .onUndo(tracking.addPrefixes(client, newPrefixes(next.prefixes(), prefixes)));
+        }
         call.reply().ok();
     }
 
@@ -139,12 +139,11 @@ public final class TrackingCommands {
         return mode;
     }
 
-    /** Returns the sorted union of two lists of prefixes. Giving none means all keys. */
-    private static List<String> merge(List<String> existing, List<String> provided) {
-        var all = new TreeSet<>(existing);
+    /** Returns the prefixes to add, or fails if any overlap. Giving none means all keys. */
+    private static Set<String> newPrefixes(NavigableSet<String> existing, List<String> provided) {
         var added = new TreeSet<String>();
         for (String prefix : provided) {
-            String other = overlapping(all, prefix);
+            String other = overlapping(existing, prefix);
             if (other != null) {
                 throw overlap(prefix, "an existing", other);
             }
@@ -154,8 +153,7 @@ public final class TrackingCommands {
             }
             added.add(prefix);
         }
-        all.addAll(added.isEmpty() ? Set.of("") : added);
-        return List.copyOf(all);
+        return added.isEmpty() && !existing.contains("") ? Set.of("") : added;
     }
 
     /** Among prefixes that do not overlap each other, only a neighbor can overlap a new one. */
@@ -200,7 +198,7 @@ public final class TrackingCommands {
     private static void describe(Call call) {
         Tracker tracker = Client.of(call).session().tracker();
         List<String> flags = tracker == null ? List.of("off") : flags(tracker);
-        List<String> prefixes = tracker == null ? List.of() : tracker.prefixes();
+        Set<String> prefixes = tracker == null ? Set.of() : tracker.prefixes();
         ReplyBuffer reply = call.reply();
         reply.map(3);
         reply.bulk("flags");

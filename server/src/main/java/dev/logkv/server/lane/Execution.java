@@ -5,6 +5,7 @@ import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
+import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Key;
@@ -83,6 +84,11 @@ public final class Execution implements ClientCaller {
     @Override
     public boolean isInScript() {
         return origin == Acl.Origin.SCRIPT;
+    }
+
+    /** Returns whether the running command is part of a transaction or a script. */
+    public boolean isNested() {
+        return origin != Acl.Origin.REQUEST;
     }
 
     /** A pop inside a transaction cannot be undone alone. */
@@ -193,8 +199,10 @@ public final class Execution implements ClientCaller {
         return seed + commandCount++;
     }
 
-    boolean isNested() {
-        return origin != Acl.Origin.REQUEST;
+    /** Returns false if the request has already run on another shard. */
+    boolean isFirstPart() {
+        Gather gather = request.gather();
+        return gather == null || !gather.hasBegun();
     }
 
     boolean mayPark() {

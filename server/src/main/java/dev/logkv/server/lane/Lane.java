@@ -7,6 +7,7 @@ import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.WallClock;
@@ -147,7 +148,7 @@ public final class Lane implements Owner {
                         node.acl(),
                         tracking,
                         timer,
-                        new Tally(statistics, node.slowLog()),
+                        new Tally(statistics, node.slowLog(), node.monitors()),
                         parking,
                         statistics,
                         failures);
@@ -328,6 +329,12 @@ public final class Lane implements Owner {
             }
             if (lastRoundSwept) {
                 sweepDue = !pause.isActive() && !isFollower() && sweep.run();
+                statistics
+                        .spikes()
+                        .record(
+                                LatencySpikes.Event.EXPIRE_CYCLE,
+                                keyspace.now(),
+                                timer.restart() - startNanos);
             } else if (turns.run(startNanos)) {
                 statistics.add(Counter.TOTAL_ROUNDS, 1);
             }
@@ -390,7 +397,7 @@ public final class Lane implements Owner {
 
     private void endRound(@Nullable Throwable failure) {
         statistics.add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
-        roundTimer.endCommit(roundHasEffects);
+        roundTimer.endCommit(roundHasEffects, keyspace.now());
         try {
             outbox.send(failure == null ? null : backend.errorsOf(failure));
         } catch (RuntimeException | Error e) {

@@ -1,6 +1,7 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.server.measure.Latencies;
+import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.Statistics;
 import java.util.Arrays;
 
@@ -17,6 +18,7 @@ final class RoundTimer {
     private int turns;
 
     private long commitNanos;
+    private boolean timesCommit;
 
     RoundTimer(Statistics statistics) {
         this.statistics = statistics;
@@ -40,11 +42,20 @@ final class RoundTimer {
     }
 
     void beginCommit() {
-        commitNanos = nanos();
+        timesCommit = statistics.spikes().thresholdMillis() > 0;
+        commitNanos = timesCommit ? System.nanoTime() : nanos();
     }
 
     /** Records the round, whose replies are about to be sent. */
-    void endCommit(boolean hasWrites) {
+    void endCommit(boolean hasWrites, long roundMillis) {
+        if (timesCommit) {
+            statistics
+                    .spikes()
+                    .record(
+                            LatencySpikes.Event.COMMIT,
+                            roundMillis,
+                            System.nanoTime() - commitNanos);
+        }
         Latencies latencies = statistics.latencies();
         if (latencies == null) {
             return;

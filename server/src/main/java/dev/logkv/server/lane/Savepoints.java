@@ -72,6 +72,7 @@ final class Savepoints {
      */
     @Nullable CacheMiss invoke(Execution execution, Call call) {
         long seed = execution.nextSeed();
+        tally.begin(call);
         if (!call.command().isRepeatable()) {
             forbidParking(execution);
             if (call.command().scope() == Scope.NODE) {

@@ -2,9 +2,12 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.SlowLog;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,8 +16,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records commands in the statistics and the slow log. It holds the records of nested commands back
- * while their request may still park, because the retry runs them again.
+ * Records commands in the statistics and the slow log, and shows them to monitors. It holds the
+ * records of nested commands back while their request may still park, because the retry runs them
+ * again.
  */
 final class Tally {
     // A request that exceeds either limit no longer parks, which bounds the memory.
@@ -23,6 +27,7 @@ final class Tally {
 
     private final Statistics statistics;
     private final SlowLog slowLog;
+    private final Monitors monitors;
 
     // The calls that are held back, and the time of each.
     private @Nullable Command[] commands = new Command[0];
@@ -31,9 +36,17 @@ final class Tally {
 
     private final List<Runnable> others = new ArrayList<>();
 
-    Tally(Statistics statistics, SlowLog slowLog) {
+    Tally(Statistics statistics, SlowLog slowLog, Monitors monitors) {
         this.statistics = statistics;
         this.slowLog = slowLog;
+        this.monitors = monitors;
+    }
+
+    /** Starts an execution. Monitors see a script before its commands, and all else afterwards. */
+    void begin(Call call) {
+        if (isShown(call, true)) {
+            others.add(monitors.prepare(call));
+        }
     }
 
     /** Records an execution now. A command that resumes after a wait has been counted already. */
@@ -42,6 +55,19 @@ final class Tally {
         count(call.command(), call.isResumed() ? 0 : 1, elapsedNanos);
         if (slowLog.isSlow(call, elapsedNanos)) {
             slowLog.prepare(call, elapsedNanos).run();
+        }
+        if (isShown(call, false)) {
+            monitors.prepare(call).run();
+        }
+        if (statistics.spikes().isSpike(elapsedNanos)) {
+            statistics
+                    .spikes()
+                    .record(
+                            call.command().has(Flag.FAST)
+                                    ? LatencySpikes.Event.FAST_COMMAND
+                                    : LatencySpikes.Event.COMMAND,
+                            call.now(),
+                            elapsedNanos);
         }
     }
 
@@ -55,6 +81,9 @@ final class Tally {
         nanos[calls++] = elapsedNanos;
         if (slowLog.isSlow(call, elapsedNanos)) {
             others.add(slowLog.prepare(call, elapsedNanos));
+        }
+        if (isShown(call, false)) {
+            others.add(monitors.prepare(call));
         }
     }
 
@@ -87,9 +116,16 @@ final class Tally {
         others.clear();
     }
 
+    private boolean isShown(Call call, boolean atStart) {
+        return monitors.shows(call)
+                && call.command().has(Flag.RUNS_SCRIPT) == atStart
+                && Execution.of(call).isFirstPart();
+    }
+
     private void count(Command command, int count, long elapsedNanos) {
         statistics.add(Counter.TOTAL_COMMANDS_PROCESSED, count);
         statistics.add(command, CommandCounter.CALLS, count);
         statistics.add(command, CommandCounter.NANOS, elapsedNanos);
+        statistics.addDuration(command, elapsedNanos, count);
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.server.measure;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -47,6 +48,11 @@ public final class Histogram {
             }
         }
         return Double.NaN;
+    }
+
+    /** Returns how many durations are below a bound, which is exact for a power of two. */
+    public static long countBelow(long[] counts, long nanos) {
+        return Arrays.stream(counts, 0, bucketOf(nanos)).sum();
     }
 
     private static int bucketOf(long nanos) {

@@ -70,6 +70,11 @@ public final class Statistics {
     private volatile AtomicLongArray commands = new AtomicLongArray(0);
     private @Nullable Latencies latencies;
 
+    // These are confined to the event loop. A command gets its histogram at its first execution.
+    private final LatencySpikes spikes = new LatencySpikes();
+    private @Nullable Histogram[] durations = new Histogram[0];
+    private boolean tracksDurations = true;
+
     /** Starts to measure latencies, which costs readings of the clock. Call it before the start. */
     public Latencies measureLatencies() {
         latencies = new Latencies(new Histogram(), new Histogram());
@@ -79,6 +84,23 @@ public final class Statistics {
     /** Returns null unless latencies are measured. */
     public @Nullable Latencies latencies() {
         return latencies;
+    }
+
+    public LatencySpikes spikes() {
+        return spikes;
+    }
+
+    /** Returns the durations of a command, or null if there are none. Call it on the event loop. */
+    public @Nullable Histogram histogram(Command command) {
+        return durations[command.index()];
+    }
+
+    public boolean tracksDurations() {
+        return tracksDurations;
+    }
+
+    public void setTracksDurations(boolean tracks) {
+        tracksDurations = tracks;
     }
 
     public long get(Counter counter) {
@@ -105,10 +127,12 @@ public final class Statistics {
             counters.setOpaque(i, 0);
         }
         errors.clear();
+        durations = new Histogram[durations.length];
         commands = new AtomicLongArray(commands.length());
     }
 
     public void start(CommandTable table) {
+        durations = new Histogram[table.all().size()];
         commands = new AtomicLongArray(table.all().size() * COMMAND_COUNTERS);
     }
 
@@ -122,6 +146,18 @@ public final class Statistics {
 
     public void add(Command command, CommandCounter counter, long amount) {
         add(commands, indexOf(command, counter), amount);
+    }
+
+    /** Adds executions to a command's {@link #histogram}. */
+    public void addDuration(Command command, long nanos, int count) {
+        if (tracksDurations && count > 0) {
+            Histogram histogram = durations[command.index()];
+            if (histogram == null) {
+                histogram = new Histogram();
+                durations[command.index()] = histogram;
+            }
+            histogram.record(nanos, count);
+        }
     }
 
     /** Counts an error reply. The codes are the server's own, so their number is bounded. */

@@ -51,7 +51,8 @@ public final class ClientDescription {
         ClientSession session = client.session();
         Tracker tracker = session.tracker();
         String flags =
-                (session.isSubscribed() ? "P" : "")
+                (session.isMonitoring() ? "O" : "")
+                        + (session.isSubscribed() ? "P" : "")
                         + (session.transaction() != null ? "x" : "")
                         + (client.isBlocked() ? "b" : "")
                         + (tracker != null ? "t" : "")
@@ -59,7 +60,8 @@ public final class ClientDescription {
                         + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")
                         + (session.watched().isDirty(now) ? "d" : "")
                         + (session.isReadOnly() ? "r" : "")
-                        + (session.isNoEvict() ? "e" : "");
+                        + (session.isNoEvict() ? "e" : "")
+                        + (session.isNoTouch() ? "T" : "");
         return flags.isEmpty() ? "N" : flags;
     }
 }

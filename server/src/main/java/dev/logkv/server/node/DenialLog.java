@@ -15,7 +15,8 @@ public final class DenialLog {
     public record Event(Denial.Reason reason, String context, String object, String user) {}
 
     /** An event, with the time in epoch milliseconds and the client of its last repetition. */
-    public record Entry(Event event, long count, long millis, String client) {}
+    public record Entry(
+            long id, Event event, long count, long firstMillis, long millis, String client) {}
 
     private static final int ENTRIES_MAX = 128;
     private static final long REPETITION_MILLIS_MAX = 60_000;
@@ -24,6 +25,7 @@ public final class DenialLog {
     private static final int CLIENT_CHARS_MAX = 1 << 10;
 
     private final LinkedHashMap<Event, Entry> entries = new LinkedHashMap<>();
+    private long nextId;
 
     DenialLog() {}
 
@@ -43,11 +45,17 @@ public final class DenialLog {
 
     void add(Event event, long now, String client) {
         Entry earlier = entries.remove(event);
-        boolean repeats = earlier != null && now - earlier.millis() <= REPETITION_MILLIS_MAX;
         entries.put(
                 event,
-                new Entry(
-                        event, earlier != null && repeats ? earlier.count() + 1 : 1, now, client));
+                earlier != null && now - earlier.millis() <= REPETITION_MILLIS_MAX
+                        ? new Entry(
+                                earlier.id(),
+                                event,
+                                earlier.count() + 1,
+                                earlier.firstMillis(),
+                                now,
+                                client)
+                        : new Entry(nextId++, event, 1, now, now, client));
         if (entries.size() > ENTRIES_MAX) {
             entries.pollFirstEntry();
         }

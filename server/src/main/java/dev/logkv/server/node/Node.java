@@ -26,6 +26,7 @@ public record Node(
         WallClock clock,
         Statistics statistics,
         SlowLog slowLog,
+        Monitors monitors,
         Failures failures,
         Clients clients,
         PubSub pubSub,
@@ -45,6 +46,8 @@ public record Node(
         var clients = new Clients(limits, statistics, clock);
         var pubSub = new PubSub(cluster, sentinelName != null);
         var tracking = new Tracking(clients, limits.commandBytesMax());
+        var monitors = new Monitors(clients, loop);
+        clients.onReset(monitors::remove);
         clients.onReset(pubSub::unsubscribeAll);
         clients.onReset(client -> tracking.set(client, null));
         return new Node(
@@ -55,6 +58,7 @@ public record Node(
                 clock,
                 statistics,
                 new SlowLog(limits.commandBytesMax()),
+                monitors,
                 new Failures(),
                 clients,
                 pubSub,

@@ -15,6 +15,7 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,15 +57,33 @@ public final class Tracking {
     }
 
     /** Turns tracking on for a client, changes its options, or with null turns it off. */
+    @SuppressWarnings("ReferenceEquality") // equals would visit every prefix
     public void set(Client client, @Nullable Tracker tracker) {
-        prefixes.namesOf(client).forEach(prefix -> prefixes.unsubscribe(client, prefix));
+        Tracker previous = client.session().tracker();
         client.session().setTracker(tracker);
+        if (previous != null && tracker != null && previous.prefixes() == tracker.prefixes()) {
+            return;
+        }
+        prefixes.namesOf(client).forEach(prefix -> prefixes.unsubscribe(client, prefix));
         if (tracker == null) {
             tracked.remove(client);
         } else {
             tracked.add(client);
             tracker.prefixes().forEach(prefix -> prefixes.subscribe(client, Text.bytes(prefix)));
         }
+    }
+
+    /** Adds new prefixes to a client's tracker, and returns the action that removes them. */
+    public Runnable addPrefixes(Client client, Collection<String> added) {
+        Set<String> own = Objects.requireNonNull(client.session().tracker()).prefixes();
+        own.addAll(added);
+        added.forEach(prefix -> prefixes.subscribe(client, Text.bytes(prefix)));
+        return () -> {
+            for (String prefix : added) {
+                own.remove(prefix);
+                prefixes.unsubscribe(client, Text.bytes(prefix));
+            }
+        };
     }
 
     public TrackingTable table() {

@@ -139,7 +139,7 @@ public final class Admission implements Intake {
         }
         if (command.has(Flag.NEEDS_SCRIPTS) && !hasScripts) {
             throw new CommandException(
-                    "ERR scripts are disabled; start the server with --scripts to enable them");
+                    "ERR scripts are disabled; start the server with --scripts to enable them, or embed it with ServerOptions.Builder.scripts(true)");
         }
         ClientSession session = client.session();
         if (session.isSubscribed() && !session.isResp3() && !command.has(Flag.WHILE_SUBSCRIBED)) {

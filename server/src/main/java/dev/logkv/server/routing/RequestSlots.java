@@ -2,11 +2,14 @@ package dev.logkv.server.routing;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Route;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.spi.Topology;
 import java.util.List;
 
 /** Finds the slot by which a request is routed. With one shard, any of its slots will do. */
@@ -32,7 +35,7 @@ public final class RequestSlots {
             slots.add(command, request.arguments());
         } else if (!transaction.hasFailed()) {
             transaction.queue().forEach(queued -> slots.add(queued.command(), queued.request()));
-            session.watched().keys().forEach(key -> slots.add(key.name()));
+            session.watched().keys().forEach(key -> slots.addKey(key.name()));
         }
         return slots.slot;
     }
@@ -44,9 +47,21 @@ public final class RequestSlots {
         return slots.slot;
     }
 
+    /** Parses the number of a slot. */
+    public static int parse(byte[] argument) {
+        long slot = Numbers.parseInteger(argument, Numbers.NOT_AN_INTEGER);
+        if (slot < 0 || slot >= Topology.SLOTS) {
+            throw new CommandException("ERR Invalid slot");
+        }
+        return (int) slot;
+    }
+
     private void add(Command command, byte[][] request) {
         if (command.route().spansShards() && slot == Slots.NONE) {
             slot = 0;
+        }
+        if (command.route() == Route.BY_SLOT) {
+            add(parse(request[2]));
         }
         List<byte[]> names;
         try {
@@ -54,7 +69,7 @@ public final class RequestSlots {
         } catch (CommandException _) {
             return; // The handler rejects the number of keys, with a more specific error.
         }
-        names.forEach(this::add);
+        names.forEach(this::addKey);
         if ((command.has(Flag.RUNS_SCRIPT) || command.has(Flag.WRITE))
                 && shards == 1
                 && slot == Slots.NONE) {
@@ -62,10 +77,16 @@ public final class RequestSlots {
         }
     }
 
-    private void add(byte[] name) {
+    private void addKey(byte[] name) {
+        if (slot == Slots.NONE || shards > 1) {
+            add(Slots.of(name));
+        }
+    }
+
+    private void add(int other) {
         if (slot == Slots.NONE) {
-            slot = Slots.of(name);
-        } else if (shards > 1 && Slots.of(name) != slot) {
+            slot = other;
+        } else if (shards > 1 && other != slot) {
             throw CommandException.crossSlot();
         }
     }

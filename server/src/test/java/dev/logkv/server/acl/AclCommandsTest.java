@@ -81,6 +81,18 @@ class AclCommandsTest extends AclServer {
     }
 
     @Test
+    void monitor_thatLosesItsPermission_isClosed() {
+        assertThat(user("+@all -@dangerous").run("MONITOR")).isEqualTo(noCommand("monitor"));
+        RespClient monitor = user("+monitor");
+        assertThat(monitor.run("MONITOR")).isEqualTo("+OK");
+
+        load("user u on #(pw) +get");
+        server.run("SET secret 1");
+
+        assertThat(monitor.read()).isEqualTo("closed");
+    }
+
+    @Test
     void log_countsRepetitions_andIsBounded() {
         RespClient client = user("+get");
         List.of("GET k", "PING", "GET k").forEach(client::run);
@@ -91,7 +103,9 @@ class AclCommandsTest extends AclServer {
         assertThat(entries.getFirst())
                 .startsWith(
                         "[count, :2, reason, key, context, toplevel, object, k, username, u, age-seconds, 1.5, client-info, id=")
-                .contains(" cmd=get user=u ");
+                .contains(" cmd=get user=u ")
+                .endsWith(
+                        "entry-id, :0, timestamp-created, :1800000000000, timestamp-last-updated, :1800000000000]");
         IntStream.range(0, 200).forEach(key -> client.run("GET " + key));
         assertThat(server.client().list("ACL", "LOG", 1000)).hasSize(128);
         server.expect("ACL LOG RESET", "+OK");

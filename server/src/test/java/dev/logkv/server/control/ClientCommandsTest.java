@@ -13,6 +13,14 @@ class ClientCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 
     @Test
+    void noTouch_lastsUntilAReset() {
+        server.expect("CLIENT NO-TOUCH ON", "+OK");
+        assertThat(server.run("CLIENT INFO")).contains(" flags=T ");
+        server.run("RESET");
+        assertThat(server.run("CLIENT INFO")).contains(" flags=N ");
+    }
+
+    @Test
     void info_afterChangesToTheSession_showsThem() {
         List.of(
                         "CLIENT SETNAME app",

@@ -12,6 +12,14 @@ class ServerCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 
     @Test
+    void probesOfTools_areAnswered() {
+        server.expect("MODULE LIST", "[]");
+        assertThat(server.run("LOLWUT")).contains("Redis ver. 7.");
+        assertThat(server.run("MEMORY STATS")).containsPattern("total.allocated, :[1-9]");
+        assertThat(server.run("MEMORY DOCTOR")).contains("lua.caches: 0 bytes");
+    }
+
+    @Test
     void slowLog_commandReachesTheThreshold_recordsItWithItsClient() {
         List.of("CONFIG SET slowlog-log-slower-than -1", "CLIENT SETNAME app", "SLOWLOG RESET")
                 .forEach(server::run);

@@ -22,6 +22,20 @@ class TrackingCommandsTest {
     }
 
     @Test
+    void prefixes_addedOneByOne_accumulateUnlessTheyOverlap() {
+        server.expect("CLIENT TRACKING ON BCAST PREFIX b", "+OK");
+        server.expect("CLIENT TRACKING ON BCAST PREFIX a", "+OK");
+        assertThat(server.run("CLIENT TRACKING ON BCAST NOLOOP PREFIX c PREFIX ab"))
+                .contains("overlaps");
+
+        server.expect(
+                "CLIENT TRACKINGINFO", "[flags, [on, bcast], redirect, :0, prefixes, [a, b]]");
+        assertThat(server.run("INFO stats")).contains("tracking_total_prefixes:2");
+        server.run("CLIENT TRACKING OFF");
+        assertThat(server.run("INFO stats")).contains("tracking_total_prefixes:0");
+    }
+
+    @Test
     void tracking_keysWereRead_invalidatesEachOnce() {
         List.of("CLIENT TRACKING ON", "MGET a b", "SET written 1").forEach(cache::run);
         List.of("MSET a 1 written 2 unread 3", "SET a 2", "SET b 1").forEach(server::run);

@@ -11,6 +11,7 @@ import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,6 +108,36 @@ class AllKeysTest {
         node.expect("SCAN " + Database.cursorOf(6000), "-MOVED 6000 127.0.0.1:7001");
         node.expect("SCAN -1", "[0, []]");
         node.expect("SCAN x", "-ERR invalid cursor");
+    }
+
+    @Test
+    void monitor_seesACommandOnAllShardsAndAParkedOneOnce() {
+        RespClient monitor = node.connect();
+        monitor.run("MONITOR");
+        node.run("DBSIZE");
+        node.replica(0).holdReads();
+        RespClient parked = node.send("MULTI", "ECHO x", "GET b", "EXEC");
+        node.client().runUntil("CLIENT LIST", list -> list.contains("cmd=exec"));
+        node.replica(0).releaseReads();
+        assertThat(Stream.generate(parked::read).limit(4)).endsWith("[x, 1]");
+
+        assertThat(Stream.generate(monitor::read).limit(5).map(line -> line.split("\"")[1]))
+                .containsExactly("DBSIZE", "MULTI", "ECHO", "GET", "EXEC");
+    }
+
+    @Test
+    void keysInSlot_areReadOnItsLeader() {
+        node.run("SET f 1"); // in an earlier slot of the same shard
+        node.expect("CLUSTER COUNTKEYSINSLOT 3300", ":2");
+        node.expect("CLUSTER COUNTKEYSINSLOT 3299", ":0");
+        node.expect("CLUSTER GETKEYSINSLOT 15495 9", "[a]");
+        assertThat(node.run("CLUSTER GETKEYSINSLOT 3300 1")).isIn("[b]", "[{b}2]");
+        node.expect("CLUSTER COUNTKEYSINSLOT 16384", "-ERR Invalid slot");
+        assertThat(node.run("CLUSTER MYSHARDID")).matches("[0-9a-f]{39}0");
+
+        node.cluster().setLeader(0, OTHER);
+        node.expect("CLUSTER COUNTKEYSINSLOT 3300", "-MOVED 3300 127.0.0.1:7001");
+        assertThat(node.run("CLUSTER MYSHARDID")).matches("[0-9a-f]{39}1");
     }
 
     @Test
