@@ -16,15 +16,23 @@ public sealed interface Entry {
     int REWIND = 2;
     int PLACE = 3;
     int BARRIER = 4;
+    int FRAGMENT = 5;
 
     /**
      * What a leader knew when it computed an entry. The entry is skipped unless it is logged in
-     * that term, and the predecessor is still the last accepted round or rewind.
+     * that term, and the predecessor is still the last accepted entry with a basis.
      */
     record Basis(long term, long predecessor) {}
 
     /** The effects of a round of commands, which may be none. */
     record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {}
+
+    /**
+     * A piece of an encoded round that exceeds one entry. Each has the previous one as its
+     * predecessor, and the last applies the round.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Fragment(Basis basis, int number, boolean isLast, byte[] bytes) implements Entry {}
 
     /** Sets the shard's time back, after most clocks were. */
     record Rewind(Basis basis, long millis) implements Entry {}
@@ -46,6 +54,11 @@ public sealed interface Entry {
                     put(out.putByte(REWIND), basis).putLong(millis);
             case Place(Placement placement) -> out.putByte(PLACE).putArray(placement.encode());
             case Barrier _ -> out.putByte(BARRIER);
+            case Fragment(Basis basis, int number, boolean isLast, byte[] bytes) ->
+                    put(out.putByte(FRAGMENT), basis)
+                            .putInt(number)
+                            .putBoolean(isLast)
+                            .putArray(bytes);
         }
         return out.toBytes();
     }
@@ -59,6 +72,7 @@ public sealed interface Entry {
             case REWIND -> new Rewind(basis(in), in.getLong());
             case PLACE -> new Place(Placement.decode(in.getArray()));
             case BARRIER -> new Barrier();
+            case FRAGMENT -> new Fragment(basis(in), in.getInt(), in.getBoolean(), in.getArray());
             default ->
                     throw new IllegalStateException(
                             "a Raft log entry has the unknown kind " + kind);

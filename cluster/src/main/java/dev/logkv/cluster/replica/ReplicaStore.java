@@ -65,6 +65,7 @@ public final class ReplicaStore implements AutoCloseable {
 
     private final LogKV store;
     private final Bucket state;
+    private final Fragments fragments;
     private final UUID opening = UUID.randomUUID();
 
     /** The store's expiry clock: the last time that is durably applied. */
@@ -78,6 +79,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.store = store;
         this.expiryMillis = expiryMillis;
         this.state = store.bucket(Replica.STATE_BUCKET);
+        this.fragments = new Fragments(state);
         this.applied = applied;
         this.written = applied;
         store.sync();
@@ -206,14 +208,15 @@ public final class ReplicaStore implements AutoCloseable {
         Entry entry = data == null ? new Entry.Barrier() : Entry.decode(data);
         switch (entry) {
             case Entry.Round round when applied.matches(round.basis(), logged.term()) -> {
-                try {
-                    change(applied.accepting(logged, round.millis()), round.changes());
-                } catch (IllegalArgumentException e) {
-                    // Every replica's store refuses it alike, so a failure would stop them all.
-                    Problems.LOG.log(
-                            Level.ERROR, applied.shard() + ": skipped entry " + logged.index(), e);
-                    return skip(logged);
+                return applyRound(logged, round);
+            }
+            case Entry.Fragment fragment when applied.matches(fragment.basis(), logged.term()) -> {
+                if (fragment.isLast()) {
+                    return applyRound(logged, fragments.assemble(fragment));
                 }
+                write(
+                        applied.accepting(logged, applied.millis()),
+                        batch -> fragments.add(batch, fragment));
             }
             case Entry.Rewind rewind when applied.matches(rewind.basis(), logged.term()) ->
                     rewind(applied.accepting(logged, rewind.millis()));
@@ -271,6 +274,17 @@ public final class ReplicaStore implements AutoCloseable {
         store.close();
     }
 
+    private boolean applyRound(LogEntry logged, Entry.Round round) {
+        try {
+            change(applied.accepting(logged, round.millis()), round.changes());
+            return true;
+        } catch (IllegalArgumentException e) {
+            // Every replica's store refuses it alike, so a failure would stop them all.
+            Problems.LOG.log(Level.ERROR, applied.shard() + ": skipped entry " + logged.index(), e);
+            return skip(logged);
+        }
+    }
+
     private boolean skip(LogEntry logged) {
         applied = applied.after(logged);
         return false;
@@ -302,6 +316,7 @@ public final class ReplicaStore implements AutoCloseable {
                     for (int i = 0; i < buckets.size(); i++) {
                         changes.get(i).addTo(batch, buckets.get(i));
                     }
+                    fragments.clear(batch);
                 });
     }
 

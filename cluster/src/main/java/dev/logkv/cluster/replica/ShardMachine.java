@@ -7,6 +7,7 @@ import dev.logkv.cluster.raft.LogPosition;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.StateMachine;
 import dev.logkv.server.spi.NotCommittedException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,6 +93,11 @@ final class ShardMachine implements StateMachine {
                                     }
                                 });
         return next.outcome;
+    }
+
+    /** Returns the basis that continues the proposal that has just succeeded. */
+    Entry.Basis nextBasis() {
+        return Objects.requireNonNull(expected);
     }
 
     /** Gives up on a round that has been in flight for too long. */

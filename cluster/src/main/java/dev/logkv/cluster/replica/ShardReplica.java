@@ -13,8 +13,10 @@ import dev.logkv.cluster.raft.RaftHost;
 import dev.logkv.cluster.raft.Voter;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
+import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,7 +29,13 @@ import org.jspecify.annotations.Nullable;
  * thread of the server, and the methods that are not {@link Replica}'s may be called on any.
  */
 public final class ShardReplica implements Replica {
-    private static final long EFFECTS_BYTES_MAX = 4 << 20;
+    /** Applying more at once would take long enough to look like a hung disk. */
+    private static final long EFFECTS_BYTES_MAX = 33 << 20;
+
+    /** What fits into one entry. A cluster of format 1 has no fragments. */
+    private static final long FORMAT_1_BYTES_MAX = 4 << 20;
+
+    private static final int FRAGMENT_BYTES = 2 << 20;
 
     /** Disk space for the Raft log, and for the writes that follow a follower's last report. */
     public static final long RESERVE_BYTES = 32 << 20;
@@ -74,7 +82,7 @@ public final class ShardReplica implements Replica {
 
     @Override
     public long bytesMax() {
-        return EFFECTS_BYTES_MAX;
+        return allowsFragments() ? EFFECTS_BYTES_MAX : FORMAT_1_BYTES_MAX;
     }
 
     @Override
@@ -108,12 +116,52 @@ public final class ShardReplica implements Replica {
         Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
         basis = null;
         byte[] entry = new Entry.Round(begun, millis, effects.buckets()).encode();
-        if (entry.length > RaftGroup.ENTRY_BYTES_MAX) {
+        boolean fits = entry.length <= RaftGroup.ENTRY_BYTES_MAX;
+        if (!fits && !allowsFragments()) {
             throw new IllegalArgumentException(
                     "the bucket names make the writes too large for a log entry");
         }
         headroom.count(effects);
-        return machine.propose(group, begun, entry);
+        return fits ? machine.propose(group, begun, entry) : proposeFragments(begun, entry, 0);
+    }
+
+    /** It checks the timeout itself, because the node's tick may be waiting for the server. */
+    @Override
+    public void commitPart(Effects effects) {
+        CompletableFuture<@Nullable Void> outcome = commit(effects);
+        try {
+            while (!outcome.thenApply(_ -> true)
+                    .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                    .join()) {
+                checkTimeout();
+            }
+        } catch (CompletionException e) {
+            // Even if this part is applied, the round is not.
+            throw e.getCause() instanceof NotCommittedException cause
+                    ? new NotCommittedException(String.valueOf(cause.getMessage()), false)
+                    : e;
+        }
+        basis = machine.nextBasis();
+    }
+
+    private CompletableFuture<@Nullable Void> proposeFragments(
+            Entry.Basis first, byte[] round, int number) {
+        int from = number * FRAGMENT_BYTES;
+        int to = from + Math.min(FRAGMENT_BYTES, round.length - from);
+        var fragment =
+                new Entry.Fragment(
+                        first, number, to == round.length, Arrays.copyOfRange(round, from, to));
+        CompletableFuture<@Nullable Void> outcome =
+                machine.propose(group, first, fragment.encode());
+        // The applying thread completes the outcome, and must not wait for the log.
+        return fragment.isLast()
+                ? outcome
+                : outcome.<@Nullable Void>thenComposeAsync(
+                        _ -> proposeFragments(machine.nextBasis(), round, number + 1));
+    }
+
+    private boolean allowsFragments() {
+        return view.placement().format() >= 2;
     }
 
     /** Gives up on a round that has been in flight for too long. */

@@ -172,6 +172,12 @@ class FormatTest {
     }
 
     @Test
+    void fragment_ofFormat2_hasItsBytes() {
+        assertThat(new Entry.Fragment(new Entry.Basis(1, 2), 3, true, bytes("a")).encode())
+                .isEqualTo(hex("01 05 0000000000000001 0000000000000002 00000003 01 00000001 61"));
+    }
+
+    @Test
     void report_ofVersion1_hasItsBytes() {
         var copy =
                 new Report.Copy(

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -54,6 +55,21 @@ class ReplicationTest {
             store.flush();
         }
         cluster = new TestCluster(root, 0).grow(2);
+    }
+
+    @Test
+    void round_withAPartThatExceedsAnEntry_reachesAllReplicas() {
+        byte[] large = new byte[5 << 20];
+        new Random(1).nextBytes(large);
+        TestNode leader = cluster.leader(0);
+        Replica replica = leader.replica(0);
+
+        assertThat(replica.beginRound(leader.millis())).isNotNull();
+        replica.commitPart(TestNode.put("part", large, Write.NO_DEADLINE));
+        replica.commit(TestNode.put("rest", bytes("v"), Write.NO_DEADLINE)).join();
+
+        cluster.assertConverges(0);
+        assertThat(cluster.followers(0).getFirst().get(0, "part")).isEqualTo(large);
     }
 
     @AfterAll

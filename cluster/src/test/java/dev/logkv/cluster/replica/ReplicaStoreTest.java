@@ -18,10 +18,12 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.RaftLogs;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -177,6 +179,33 @@ class ReplicaStoreTest {
         assertThat(store.applied().index()).isEqualTo(-1);
         assertThat(apply(store, 1, round(1, -1, 20, "new", Write.NO_DEADLINE))).isTrue();
         assertThat(keys(store)).containsExactly("new", "old");
+    }
+
+    @Test
+    void fragments_acrossARestart_applyTheirRoundOnlyIfTheChainIsUnbroken()
+            throws UnusableException {
+        assertThat(apply(store, 1, fragment(-1, 0, "broken"))).isTrue();
+        assertThat(apply(store, 1, round(1, 0, 0, "between", Write.NO_DEADLINE))).isTrue();
+        assertThat(apply(store, 1, fragment(0, 1, "broken"))).isFalse();
+        assertThat(apply(store, 1, fragment(1, 0, "whole"))).isTrue();
+        store.close();
+        store = open("store", SHARD);
+        assertThat(keys(store)).containsExactly("between");
+
+        assertThat(apply(store, 1, fragment(3, 1, "whole"))).isTrue();
+        assertThat(keys(store)).containsExactly("between", "whole");
+        assertThat(store.store().bucket(Replica.STATE_BUCKET).get(bytes("fragment\0\0\0\0")))
+                .isNull();
+    }
+
+    /** Returns one of the two fragments of a round. */
+    private static Entry fragment(long predecessor, int number, String key) {
+        byte[] round = round(1, -1, 0, key, Write.NO_DEADLINE).encode();
+        return new Entry.Fragment(
+                new Entry.Basis(1, predecessor),
+                number,
+                number == 1,
+                Arrays.copyOfRange(round, 30 * number, number == 0 ? 30 : round.length));
     }
 
     private ReplicaStore found(String name) throws UnusableException {

@@ -30,4 +30,12 @@ public interface Committer {
      *     acknowledged
      */
     CompletableFuture<@Nullable Void> commit(Effects effects);
+
+    /**
+     * Commits effects in the middle of a round, and waits for that. They may exceed {@link
+     * #bytesMax} by one large value. After a failure, the round is not committed.
+     */
+    default void commitPart(Effects effects) {
+        commit(effects).join();
+    }
 }
