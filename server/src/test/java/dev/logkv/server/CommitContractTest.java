@@ -159,16 +159,17 @@ class CommitContractTest {
     }
 
     @Test
-    void command_largerThanACommit_isRefusedAndChangesNothing() {
+    void bucketWrite_largerThanACommit_isRefusedAndChangesNothing() {
         String refusal = "OOM the data that the command writes exceeds the limit";
         String half = "x".repeat((int) BYTES_MAX / 2);
-        send(client, "SET small 1", "SET large " + half + half, "INCR small");
+        send(client, "SET small 1", "KV.PUT b large " + half + half, "INCR small");
         assertThat(client.read()).isEqualTo("+OK");
         assertThat(client.read()).startsWith("-" + refusal);
         assertThat(client.read()).isEqualTo(":2");
-        send(client, "MULTI", "SET a " + half, "SET b " + half, "EXEC");
+        send(client, "MULTI", "KV.PUT b a " + half, "KV.PUT b b " + half, "EXEC");
         assertThat(read(client, 4).getLast()).startsWith("-EXECABORT").contains(refusal);
         assertThat(client.run("KEYS *")).isEqualTo("[small]");
+        assertThat(store.bucketNames()).doesNotContain("b");
     }
 
     @Test

@@ -94,8 +94,8 @@ class NodeLifecycleTest {
         Logger logger = Logger.getLogger(ShardPreparation.class.getName());
         logger.setFilter(entry -> !warnings.add(entry.getMessage()));
         try (LogKV store = LogKV.inMemory()) {
-            fill(store, "SETRANGE large 4000000 v", "SET small v");
-            store.bucket("files").put(Text.bytes("video"), new byte[4 << 20]);
+            fill(store, "SETRANGE large 40000000 v", "SET small v");
+            store.bucket("files").put(Text.bytes("video"), new byte[32 << 20]);
 
             Consumer<LogKV> preparer = LogKVServer.shardPreparer();
             preparer.accept(store);
@@ -106,7 +106,7 @@ class NodeLifecycleTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains(": 2, such as", "the key 'large'", "'video' in the bucket 'files'");
+                .contains(": 1, such as", "'video' in the bucket 'files'");
     }
 
     private static void fill(LogKV store, String... commands) {

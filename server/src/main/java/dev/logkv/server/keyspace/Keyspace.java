@@ -214,6 +214,7 @@ public final class Keyspace {
         keepsExpired = keeps;
     }
 
+    /** Returns whether nothing may be written now. */
     public boolean keepsExpired() {
         return keepsExpired;
     }

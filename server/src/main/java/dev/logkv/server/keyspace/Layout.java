@@ -80,7 +80,7 @@ public final class Layout {
     }
 
     /** Sets the marker to the newest version. */
-    static void raise(Overlay overlay) {
+    public static void raise(Overlay overlay) {
         BucketView state = overlay.bucket(STATE);
         byte[] marker = Objects.requireNonNull(state.get(MARKER_KEY));
         if (ByteBuffer.wrap(marker).getInt(MAGIC.length) != VERSION) {

@@ -44,6 +44,8 @@ record KeyEvents(
                         statistics.add(Counter.EXPIRED_SUBKEYS, count);
                 case KeyEvent.Signaled(Key key) -> blocked.modified(key);
                 case KeyEvent.Replaced(int database) -> {
+                    // Nothing can spill into a range whose deletion is pending.
+                    keyspace.overlay().markRoundFull();
                     watches.replaced(database, this::exists);
                     blocked.replaced(database);
                     tracking.replaced();

@@ -53,12 +53,15 @@ public final class Lane implements Owner {
     private final Pause pause;
     private final CommitMemory memory;
     private final Loaders loaders;
+    private final Parking parking;
     private final @Nullable Cluster cluster;
     private final Backend backend;
     private final Lane home;
     private final Consumer<Lane> onIdle;
 
     private final Keyspace keyspace;
+    private final long marginBytes;
+    private final UndoLog undoLog;
     private final Rehearsals rehearsals;
     private final Outbox outbox;
     private final Watches watches = new Watches();
@@ -108,18 +111,20 @@ public final class Lane implements Owner {
         clients = node.clients();
         tracking = node.tracking();
         pause = node.pause();
+        this.parking = parking;
         loaders = parking.loaders();
 
         // A command may start in an almost full round, and the two must fit into one commit.
         int commandBytesMax = node.limits().commandBytesMax();
         long commitBytesMax = backend.committer().bytesMax();
-        long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
+        marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
         long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
         cluster = node.cluster();
         boolean isSentinel = node.sentinelName() != null;
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
+        undoLog = new UndoLog(backend, overlay, failures);
         rehearsals = parking.rehearsalsOf(keyspace, backend);
         int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
         var replies = new ReplyBuffer(commandBytesMax, bufferBytes);
@@ -144,6 +149,7 @@ public final class Lane implements Owner {
                 new Savepoints(
                         keyspace,
                         backend,
+                        undoLog,
                         outbox,
                         node.acl(),
                         tracking,
@@ -211,6 +217,11 @@ public final class Lane implements Owner {
     @Override
     public boolean isFollower() {
         return backend.isFollower();
+    }
+
+    /** Returns whether a follower's round would see only a part of some command's writes. */
+    public boolean hasUnfinishedCommand() {
+        return parking.testInline(undoLog::hasRecords);
     }
 
     public boolean isBusy() {
@@ -353,11 +364,15 @@ public final class Lane implements Owner {
         if (isFollower()) {
             keyspace.overlay().isolateRound(); // replication changes the store meanwhile
             blocked.rerouteAll();
+        } else {
+            keyspace.overlay().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
+        undoLog.beginRound();
     }
 
     /** Discards what clients rely on, because the shard may have changed without any events. */
     private void distrustData() {
+        undoLog.distrust();
         if (deliveries != null) {
             deliveries.distrust();
         }
@@ -375,8 +390,13 @@ public final class Lane implements Owner {
         memory.hold(roundHeldBytes);
         CompletableFuture<@Nullable Void> commit;
         try {
-            Effects effects = keyspace.overlay().drain();
-            roundHasEffects = !effects.buckets().isEmpty();
+            Effects effects;
+            try {
+                undoLog.endRound();
+            } finally {
+                effects = keyspace.overlay().drain();
+                roundHasEffects = !effects.buckets().isEmpty();
+            }
             commit = backend.commit(effects, dispatcher.roundUsedData());
         } catch (RuntimeException | Error e) {
             commit = CompletableFuture.<@Nullable Void>failedFuture(e);

@@ -27,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command that misses the cache is undone in the same way, and is not counted. If its request
  * may park, the miss is passed on. Otherwise the command runs again at once, and waits for the
- * disk.
+ * disk. So does one that writes more than a commit takes; it then spills to the {@link UndoLog}.
  */
 final class Savepoints {
     private final Keyspace keyspace;
     private final Backend backend;
+    private final UndoLog undoLog;
     private final Outbox outbox;
     private final Acl acl;
     private final Tracking tracking;
@@ -45,6 +46,7 @@ final class Savepoints {
     Savepoints(
             Keyspace keyspace,
             Backend backend,
+            UndoLog undoLog,
             Outbox outbox,
             Acl acl,
             Tracking tracking,
@@ -55,6 +57,7 @@ final class Savepoints {
             Failures failures) {
         this.keyspace = keyspace;
         this.backend = backend;
+        this.undoLog = undoLog;
         this.outbox = outbox;
         this.acl = acl;
         this.tracking = tracking;
@@ -77,11 +80,11 @@ final class Savepoints {
             forbidParking(execution);
             if (call.command().scope() == Scope.NODE) {
                 // It may call into a store or the cluster, where nothing expects a miss.
-                CacheOnly.suspend(() -> attempt(execution, call, seed));
+                CacheOnly.suspend(() -> attempt(execution, call, seed, false));
                 return null;
             }
         }
-        CacheMiss miss = attempt(execution, call, seed);
+        CacheMiss miss = attempt(execution, call, seed, false);
         if (miss == null) {
             return null;
         }
@@ -90,7 +93,7 @@ final class Savepoints {
             tally.discard();
             return miss;
         }
-        parking.readInline(() -> attempt(execution, call, seed));
+        parking.readInline(() -> attempt(execution, call, seed, false));
         return null;
     }
 
@@ -154,7 +157,7 @@ final class Savepoints {
     }
 
     /** The miss is returned, because each frame that an exception passes is expensive. */
-    private @Nullable CacheMiss attempt(Execution execution, Call call, long seed) {
+    private @Nullable CacheMiss attempt(Execution execution, Call call, long seed, boolean spills) {
         Command command = call.command();
         Overlay overlay = keyspace.overlay();
         List<KeyEvent> events = keyspace.events();
@@ -166,6 +169,9 @@ final class Savepoints {
         long writes = overlay.writes();
         long startNanos = timer.nanos();
         overlay.begin();
+        if (spills) {
+            overlay.spillTo(undoLog);
+        }
         keyspace.seedRandom(seed);
         keyspace.countLookups(command.has(Flag.READONLY));
         try {
@@ -180,10 +186,15 @@ final class Savepoints {
             overlay.rollBack();
             events.subList(eventCount, events.size()).clear();
             execution.undoTo(undoCount);
-            if (e instanceof CacheMiss miss) {
+            if (e instanceof CacheMiss || (!spills && shouldSpill(command))) {
                 call.reply().truncate(from);
                 keyspace.resetLookups(hits, misses);
-                return miss;
+                if (e instanceof CacheMiss miss) {
+                    return miss;
+                }
+                forbidParking(execution);
+                CacheOnly.suspend(() -> attempt(execution, call, seed, true));
+                return null;
             }
             tally.hold(() -> statistics.add(command, CommandCounter.FAILED_CALLS, 1));
             count(execution, call, startNanos);
@@ -192,6 +203,13 @@ final class Savepoints {
         keyspace.countLookups(false);
         count(execution, call, startNanos);
         return null;
+    }
+
+    private boolean shouldSpill(Command command) {
+        return keyspace.overlay().hasOverflowed()
+                && keyspace.mayRaiseLayout()
+                && command.scope() == Scope.KEY
+                && !command.has(Flag.RUNS_SCRIPT);
     }
 
     private void count(Execution execution, Call call, long startNanos) {

@@ -216,6 +216,7 @@ final class Turns {
                                 / (roundCommands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1)
                         < roundNanosMax
                 && overlay.bytes() < roundBytesMax
+                && !overlay.isRoundFull()
                 && outbox.bytes() < roundBytesMax;
     }
 }

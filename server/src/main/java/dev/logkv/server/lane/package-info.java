@@ -22,7 +22,8 @@
  *
  * <p>Commands are thus serial, and {@code INCR}, {@code EXEC} and scripts need no locks or retries.
  * Rounds do not overlap, because the next one would read writes whose commit can still fail. A
- * command may write only as much as fits into a commit after a full round, so none is ever split.
+ * command that writes more than fits into a commit after a full round <i>spills</i> to the store,
+ * and {@code UndoLog} keeps it atomic.
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a

@@ -117,7 +117,8 @@ final class Router {
             // A follower does not see keys change, so it could not end a wait.
             return !lane.isFollower()
                     || (allowsStaleRead(client, command)
-                            && !command.asksToBlock(request.arguments()));
+                            && !command.asksToBlock(request.arguments())
+                            && !lane.hasUnfinishedCommand());
         }
         // The commit of a deposed leader may take long.
         return !lane.isCommitting()

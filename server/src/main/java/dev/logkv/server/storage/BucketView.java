@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class BucketView {
 
     private final Overlay overlay;
     private final String name;
-    private final @Nullable Bucket stored;
+    private @Nullable Bucket stored;
 
     /** Null to read the latest data. */
     private final @Nullable Snapshot snapshot;
@@ -179,6 +180,7 @@ public final class BucketView {
     public void write(byte[] key, byte @Nullable [] value, long deadline) {
         var mapKey = new Bytes(key);
         replace(mapKey, new Write(key, value, deadline, overlay.writes()));
+        overlay.afterChange();
     }
 
     /**
@@ -214,15 +216,40 @@ public final class BucketView {
                                     gaps.clear();
                                 },
                                 bytes));
-        if (writes.isEmpty()) {
-            return;
+        if (!writes.isEmpty()) {
+            Map<byte[], Write> covered =
+                    to == null ? sorted().tailMap(from) : sorted().subMap(from, to);
+            List.copyOf(covered.keySet()).forEach(key -> replace(new Bytes(key), null));
         }
-        for (byte[] key :
-                List.copyOf(
-                        (to == null ? sorted().tailMap(from) : sorted().subMap(from, to))
-                                .keySet())) {
-            replace(new Bytes(key), null);
-        }
+        overlay.afterChange();
+    }
+
+    /**
+     * Removes the writes that follow nothing else that is pending, and returns their size.
+     *
+     * @param undoLog names the candidates, and loses the entries of those that are taken
+     */
+    long takeIndependentWrites(List<Overlay.Undo> undoLog, List<Write> taken) {
+        sorted = null;
+        undoLog.removeIf(
+                undo ->
+                        undo instanceof Restore(BucketView view, Bytes key, Write previous)
+                                && view.equals(this)
+                                && previous == null
+                                && deleted.covering(key.array()) == null
+                                && taken.add(Objects.requireNonNull(writes.remove(key))));
+        return taken.stream().mapToLong(Write::bytes).sum() + headerBytes();
+    }
+
+    void setStored(@Nullable Bucket bucket) {
+        stored = bucket;
+    }
+
+    /** Discards what it knows of the stored entries, because they change. */
+    void forgetReads() {
+        park(null);
+        gaps.clear();
+        recentReads = null;
     }
 
     private void replace(Bytes key, @Nullable Write next) {

@@ -4,19 +4,26 @@ import dev.logkv.LogKV;
 import dev.logkv.Snapshot;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The store as the commands of a round see it: the committed data under the round's pending writes.
  * Writes happen inside savepoints, which nest. Not thread-safe.
+ *
+ * <p>A savepoint can {@linkplain #spillTo spill}: its writes then move to the store as they
+ * accumulate. Range deletions stay pending, and so do the writes that must follow something
+ * pending: those inside such a range, and those to a key that was written before the savepoint.
  */
 public final class Overlay {
 
@@ -30,10 +37,13 @@ public final class Overlay {
         }
     }
 
-    private record Savepoint(int undoCount, long serial, long bytes, boolean grows) {}
+    private record Savepoint(int undoCount, long serial, long bytes, boolean grows, long spilled) {}
+
+    /** A savepoint spills whenever it has written this much more. */
+    private static final long SPILL_BYTES_MAX = 1 << 20;
 
     private final long commandBytesMax;
-    private final long commitBytesMax;
+
     private final Map<String, BucketView> buckets = new LinkedHashMap<>();
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
     private final ArrayList<Undo> undoLog = new ArrayList<>();
@@ -47,6 +57,22 @@ public final class Overlay {
     private long accesses;
     private long readsLeft = Long.MAX_VALUE;
     private boolean grows;
+    private long commitBytesMax;
+    private boolean hasOverflowed;
+    private boolean isRoundFull;
+    private @Nullable CommandException refusal;
+
+    /** Null unless a savepoint of this round has spilled. */
+    private @Nullable Spill spill;
+
+    private boolean isSpilling;
+
+    // What the last spill has left pending.
+    private int keptUndoCount;
+    private long keptBytes;
+
+    /** Increases whenever a spill changes the store, which outdates all cursors. */
+    private long generation;
 
     /** Creates an empty overlay whose commits take any size. */
     public Overlay(LogKV store, long commandBytesMax) {
@@ -77,6 +103,45 @@ public final class Overlay {
         readsLeft = count;
     }
 
+    /** Sets what a commit takes of the writes of an outermost savepoint. */
+    public void limitCommits(long bytesMax) {
+        commitBytesMax = bytesMax;
+    }
+
+    /** Fails all further use of data in this round. */
+    public void refuse(CommandException error) {
+        refusal = error;
+    }
+
+    /** Asks that no further command start in this round. */
+    public void markRoundFull() {
+        isRoundFull = true;
+    }
+
+    public boolean isRoundFull() {
+        return isRoundFull;
+    }
+
+    /** Returns whether writes have exceeded their limit since a savepoint was last opened. */
+    public boolean hasOverflowed() {
+        return hasOverflowed;
+    }
+
+    /** Makes the savepoint that was just opened spill. No other may be opened inside it. */
+    public void spillTo(Spill target) {
+        spill = target;
+        isSpilling = true;
+        keptUndoCount = undoLog.size();
+        keptBytes = bytes;
+        // A later command could not tell that what it reads is uncommitted.
+        markRoundFull();
+    }
+
+    /** Returns the limit for a command's working memory. */
+    public long commandBytesMax() {
+        return commandBytesMax;
+    }
+
     /** Stops using the store, between two rounds. */
     public void detach() {
         store = null;
@@ -84,6 +149,9 @@ public final class Overlay {
 
     /** Returns a view of a bucket, which need not exist. It is valid for the current round. */
     public BucketView bucket(String name) {
+        if (refusal != null) {
+            throw refusal;
+        }
         BucketView view = buckets.get(name);
         if (view == null) {
             if (isolated && snapshot == null && store != null) {
@@ -116,12 +184,15 @@ public final class Overlay {
         if (savepoints.isEmpty()) {
             retainedBytes = 0;
         }
-        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows));
+        long spilled = spill == null ? 0 : spill.position();
+        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled));
+        hasOverflowed = false;
         workingBytes = retainedBytes;
     }
 
     /** Closes the innermost savepoint and keeps its writes. */
     public void release() {
+        isSpilling = false;
         Savepoint closed = savepoints.removeLast();
         if (savepoints.isEmpty()) {
             undoLog.clear();
@@ -141,12 +212,22 @@ public final class Overlay {
         }
         bytes = closed.bytes();
         grows = closed.grows();
+        isSpilling = false;
+        if (spill != null && spill.position() > closed.spilled()) {
+            forgetReads();
+            spill.undoTo(closed.spilled());
+        }
     }
 
     /** Counts heap memory that the current command is about to use, and fails it past the limit. */
     public void reserve(long moreBytes) {
         workingBytes += moreBytes;
         checkFits(workingBytes, "the memory that the command needs");
+    }
+
+    /** Stops counting memory that the current command has {@linkplain #reserve reserved}. */
+    public void unreserve(long fewerBytes) {
+        workingBytes -= fewerBytes;
     }
 
     /** Like {@link #reserve}, for memory that is in use until the outermost savepoint closes. */
@@ -157,6 +238,13 @@ public final class Overlay {
 
     /** Fails the current command at once if writes of at least this size cannot fit. */
     public void expectWrites(long size) {
+        if (!isSpilling) {
+            checkWrites(size);
+        }
+    }
+
+    private void checkWrites(long size) {
+        hasOverflowed |= size > Math.min(commitBytesMax, commandBytesMax);
         if (size > commitBytesMax && commitBytesMax < commandBytesMax) {
             throw CommandException.abort(
                     String.format(
@@ -207,6 +295,9 @@ public final class Overlay {
         } finally {
             // Also if the heap is exhausted: the next round must not commit these writes.
             bytes = 0;
+            isRoundFull = false;
+            refusal = null;
+            spill = null;
             grows = false;
             discardViews();
         }
@@ -233,6 +324,42 @@ public final class Overlay {
         bytes += moreBytes;
         accesses++;
         return serial++;
+    }
+
+    /** Spills if that is due. A change must be complete by now. */
+    void afterChange() {
+        if (isSpilling) {
+            if (bytes - keptBytes
+                    >= Math.min(SPILL_BYTES_MAX, Math.min(commitBytesMax, commandBytesMax) / 4)) {
+                spillWrites(Objects.requireNonNull(spill));
+            }
+            checkWrites(bytes - savepoints.getFirst().bytes());
+        }
+    }
+
+    private void spillWrites(Spill target) {
+        List<Undo> recent = undoLog.subList(keptUndoCount, undoLog.size());
+        forgetReads();
+        buckets.forEach(
+                (name, view) -> {
+                    if (view.hasChanges() && target.accepts(name)) {
+                        var writes = new ArrayList<Write>();
+                        bytes -= view.takeIndependentWrites(recent, writes);
+                        target.write(name, writes);
+                        view.setStored(Objects.requireNonNull(store).findBucket(name));
+                    }
+                });
+        keptUndoCount = undoLog.size();
+        keptBytes = bytes;
+    }
+
+    private void forgetReads() {
+        generation++;
+        buckets.values().forEach(BucketView::forgetReads);
+    }
+
+    long generation() {
+        return generation;
     }
 
     void countRead() {

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recent point reads of one bucket in one round. Scripts read the same few keys again and again. It
- * holds only what the store returned, which neither a pending write nor a rollback changes, so it
- * needs no invalidation. Not thread-safe.
+ * holds only what the store returned, which neither a pending write nor a rollback changes, so only
+ * a spill invalidates it. Not thread-safe.
  */
 final class ReadCache {
 

@@ -36,6 +36,10 @@ public final class Scan implements AutoCloseable {
     private long deadline;
 
     private boolean started;
+    private boolean ended;
+
+    /** That of the overlay when the cursor was opened. */
+    private long generation;
 
     /**
      * Whether it has passed a pending tombstone, which makes its start worth recording as a gap.
@@ -57,7 +61,13 @@ public final class Scan implements AutoCloseable {
 
     /** Advances to the next entry. Returns false if there is none. */
     public boolean next() {
+        if (generation != overlay.generation() && !ended) {
+            close();
+            storedKey = null;
+            seek(started ? range.after(key) : range);
+        }
         boolean found = advance();
+        ended = !found;
         if (!started && skipped) {
             view.gaps().add(found ? beforeKey() : Range.of(range.from(), range.to()), _ -> {});
         }
@@ -94,10 +104,12 @@ public final class Scan implements AutoCloseable {
 
     @Override
     public void close() {
-        if (cursor != null) {
+        if (cursor != null && generation == overlay.generation()) {
             view.park(cursor);
-            cursor = null;
+        } else if (cursor != null) {
+            cursor.close();
         }
+        cursor = null;
     }
 
     private boolean advance() {
@@ -145,6 +157,7 @@ public final class Scan implements AutoCloseable {
     }
 
     private void seek(Range rest) {
+        generation = overlay.generation();
         NavigableMap<byte[], Write> writes = view.sorted();
         if (rest.isReversed()) {
             byte[] to = rest.to();

@@ -4,9 +4,11 @@ import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static dev.logkv.server.testing.FakeCluster.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Bucket;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
@@ -217,6 +219,22 @@ class RoutingTest {
                 (client, replies) ->
                         assertThat(replies.stream().map(_ -> client.read()).toList())
                                 .isEqualTo(replies));
+    }
+
+    @Test
+    void unfinishedCommand_ofAnotherLeader_isNotReadAndIsUndone() {
+        node.run("SET b whole");
+        node.cluster().setLeader(0, OTHER);
+        node.run("READONLY");
+        node.expect("GET b", "whole");
+        Bucket state = node.replica(0).store().bucket("redis.state");
+        state.put(Text.bytes("partial"), new byte[0]);
+        state.put(Text.bytes("undo" + "\0".repeat(8)), Text.bytes("\013redis.state\7partial\0"));
+
+        node.expect("GET b", MOVED_B);
+        node.cluster().setLeader(0, FakeCluster.SELF);
+        node.expect("GET b", "whole");
+        assertThat(state.get(Text.bytes("partial"))).isNull();
     }
 
     @Test

@@ -18,35 +18,23 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.KeyChanges;
 import dev.logkv.server.type.Span;
+import dev.logkv.server.type.generic.RowSorter.Row;
 import dev.logkv.server.type.list.ListEnd;
 import dev.logkv.server.type.list.ListValue;
 import dev.logkv.server.type.set.SetValue;
 import dev.logkv.server.type.zset.SortedSetValue;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One execution of {@code SORT} or {@code SORT_RO}. It sorts in memory, within the call's limit.
- */
+/** One execution of {@code SORT} or {@code SORT_RO}. */
 final class SortCommand {
     private static final String SYNTAX =
             "key [BY pattern] [LIMIT offset count] [GET pattern [GET pattern ...]] [ASC | DESC] [ALPHA]";
-
-    /** The heap that an array and the references to it take, apart from its content. */
-    private static final int OVERHEAD_BYTES = 32;
-
-    /** An element and what it is sorted by: first the score, then the text, which may be absent. */
-    @SuppressWarnings("ArrayRecordComponent") // never tested for equality
-    private record Row(byte[] element, double score, byte @Nullable [] text) {}
-
-    private static final Comparator<Row> ASCENDING =
-            Comparator.comparingDouble(Row::score)
-                    .thenComparing((a, b) -> Arrays.compareUnsigned(a.text(), b.text()));
 
     private final Call call;
     private final List<SortPattern> gets = new ArrayList<>();
@@ -162,34 +150,40 @@ final class SortCommand {
         }
         long from = Math.clamp(offset, 0, item.size());
         var span = new Span(from, Math.min(limit < 0 ? item.size() : limit, item.size() - from));
-        List<byte[]> elements = sorts ? sort(item, span) : read(item, span, descending);
         if (destination != null) {
-            store(elements, destination);
-            return;
-        }
-        call.reply().array((long) elements.size() * gets.size());
-        for (byte[] element : elements) {
-            gets.forEach(get -> call.reply().bulk(get.lookUp(call, element)));
+            store(item, span, destination);
+        } else {
+            call.reply().array(span.count() * gets.size());
+            visit(item, span, value -> call.reply().bulk(value));
         }
     }
 
-    private List<byte[]> sort(Item item, Span span) {
-        var rows = new ArrayList<Row>();
-        for (byte[] element : read(item, new Span(0, item.size()), false)) {
-            call.reserve(2 * OVERHEAD_BYTES);
-            byte[] weight = by.lookUp(call, element);
-            rows.add(
-                    alpha
-                            ? new Row(element, 0, weight)
-                            : new Row(element, weight == null ? 0 : score(weight), element));
+    /** Visits the values of the result. */
+    private void visit(Item item, Span span, Consumer<byte @Nullable []> visitor) {
+        Consumer<byte[]> lookUps =
+                element -> gets.forEach(get -> visitor.accept(get.lookUp(call, element)));
+        if (!sorts) {
+            read(item, span, descending, lookUps);
+            return;
         }
-        rows.sort(descending ? ASCENDING.reversed() : ASCENDING);
-        return rows.subList((int) span.from(), (int) span.to()).stream().map(Row::element).toList();
+        var sorter =
+                new RowSorter(
+                        call.keyspace().overlay(),
+                        descending,
+                        destination == null ? null : item.draft());
+        read(item, new Span(0, item.size()), false, element -> sorter.add(rowOf(element)));
+        sorter.finish(span, lookUps);
+    }
+
+    private Row rowOf(byte[] element) {
+        byte[] weight = by.lookUp(call, element);
+        return alpha
+                ? new Row(element, 0, weight)
+                : new Row(element, weight == null ? 0 : score(weight), element);
     }
 
     /** Reads a span of a collection in its own order, or in reverse if it has an order. */
-    private List<byte[]> read(Item item, Span span, boolean reversed) {
-        var elements = new ArrayList<byte[]>();
+    private void read(Item item, Span span, boolean reversed, Consumer<byte[]> visitor) {
         switch (item.type()) {
             case NONE, LIST -> {
                 long from = reversed ? item.size() - span.to() : span.from();
@@ -199,9 +193,7 @@ final class SortCommand {
                                 from + span.count(),
                                 reversed ? ListEnd.RIGHT : ListEnd.LEFT,
                                 (array, at, length) ->
-                                        retain(
-                                                elements,
-                                                Arrays.copyOfRange(array, at, at + length)));
+                                        visitor.accept(Arrays.copyOfRange(array, at, at + length)));
             }
             case SET -> {
                 long[] visited = {0};
@@ -210,43 +202,37 @@ final class SortCommand {
                                 entry -> {
                                     long index = visited[0]++;
                                     if (index >= span.from() && index < span.to()) {
-                                        retain(elements, entry.member());
+                                        visitor.accept(entry.member());
                                     }
                                     return index < span.to();
                                 });
             }
             case ZSET -> {
                 var set = new SortedSetValue(item);
-                set.forEachMember(
-                        span.from(), span.count(), reversed, member -> retain(elements, member));
+                set.forEachMember(span.from(), span.count(), reversed, visitor);
             }
             case STRING, HASH, STREAM -> throw CommandException.wrongType();
         }
-        return elements;
     }
 
-    private void store(List<byte[]> elements, byte[] name) {
-        var values = new ArrayList<byte[]>();
-        for (byte[] element : elements) {
-            for (SortPattern get : gets) {
-                call.reserve(OVERHEAD_BYTES);
-                values.add(Objects.requireNonNullElse(get.lookUp(call, element), Bytes.EMPTY));
-            }
-        }
+    private void store(Item item, Span span, byte[] name) {
+        Item draft = item.draft();
+        var list = new ListValue(draft);
+        visit(
+                item,
+                span,
+                value ->
+                        list.push(
+                                ListEnd.RIGHT,
+                                List.of(Objects.requireNonNullElse(value, Bytes.EMPTY))));
         Item target = call.database().item(name);
-        if (values.isEmpty()) {
-            KeyChanges.delete(target);
-        } else {
-            target.reset(Type.LIST);
-            new ListValue(target).push(ListEnd.RIGHT, values);
+        if (draft.exists()) {
+            target.install(draft);
             target.save("sortstore");
+        } else {
+            KeyChanges.delete(target);
         }
-        call.reply().integer(values.size());
-    }
-
-    private void retain(List<byte[]> elements, byte[] element) {
-        call.reserve(OVERHEAD_BYTES + (long) element.length);
-        elements.add(element);
+        call.reply().integer(draft.size());
     }
 
     /** Parses like C's strtod: space may lead, a zero byte ends the text, and empty text is 0. */

@@ -45,10 +45,7 @@ final class SortPattern {
         return prefix == null || (Slots.hasTag(prefix) && Slots.of(prefix) == Slots.of(key));
     }
 
-    /**
-     * Returns the value for an element, or null if it is missing or in a key of another type. It
-     * counts towards the call's memory.
-     */
+    /** Returns the value for an element, or null if it is missing or in a key of another type. */
     byte @Nullable [] lookUp(Call call, byte[] element) {
         if (prefix == null) {
             return isElement ? element : null;
@@ -58,11 +55,11 @@ final class SortPattern {
             return null;
         }
         if (field == null) {
+            // Refuses a string that the memory cannot hold.
             call.reserve(item.size());
+            call.keyspace().overlay().unreserve(item.size());
             return new StringValue(item).bytes();
         }
-        byte[] value = new HashValue(item).get(field);
-        call.reserve(value == null ? 0 : value.length);
-        return value;
+        return new HashValue(item).get(field);
     }
 }

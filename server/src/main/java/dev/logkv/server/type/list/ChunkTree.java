@@ -28,6 +28,9 @@ final class ChunkTree {
     /** The longest run of entries that is deleted one by one. */
     private static final int POINT_DELETES_MAX = 32;
 
+    /** Bounds the memory of a walk that unlinks many entries. */
+    private static final int DROPPED_MAX = 1 << 15;
+
     private final Item item;
     private Link root = Link.NONE;
 
@@ -230,10 +233,10 @@ final class ChunkTree {
         if (link.count() == 0) {
             return;
         }
-        if (droppedCount == dropped.length) {
-            int more = Math.max(4, droppedCount);
-            item.keyspace().overlay().reserve((long) more * Long.BYTES);
-            dropped = Arrays.copyOf(dropped, droppedCount + more);
+        if (droppedCount == DROPPED_MAX) {
+            deleteDropped();
+        } else if (droppedCount == dropped.length) {
+            dropped = Arrays.copyOf(dropped, Math.max(4, 2 * droppedCount));
         }
         dropped[droppedCount++] = link.number();
     }

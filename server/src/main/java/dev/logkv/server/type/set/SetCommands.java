@@ -80,7 +80,7 @@ public final class SetCommands {
         group.grow("sunionstore", -3, "destination " + keys)
                 .keys(KeyPositions.ALL, WRITE, READ)
                 .ordinary()
-                .runs(call -> store(call, SetAlgebra::union));
+                .runs(call -> store(call, SetCommands::concatenation));
         group.read("sdiff", -2, keys)
                 .keys(KeyPositions.ALL, READ)
                 .ordinary()
@@ -101,6 +101,12 @@ public final class SetCommands {
                 .keys(KeyPositions.counted(1), READ)
                 .ordinary()
                 .runs(SetCommands::sintercard);
+    }
+
+    /** A union for a destination, which ignores repeated members without needing memory. */
+    private static void concatenation(
+            Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        inputs.forEach(input -> input.forEach(entry -> visitor.accept(entry.member())));
     }
 
     private static void difference(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {

@@ -58,6 +58,14 @@ final class ScoreIndex implements ScoreCursor.Source {
         return Arrays.copyOfRange(key, NAME_OFFSET, key.length);
     }
 
+    /** Returns the inclusive bound at a key's member, or at the start of its tie. */
+    static Bound boundAt(byte[] key) {
+        return new Bound(
+                scoreOf(key),
+                Arrays.copyOfRange(key, NAME_OFFSET, Math.min(key.length, TIE_BYTES)),
+                false);
+    }
+
     /** Returns whether a key is long enough to be in a tie, and thus out of order. */
     static boolean mayTie(byte[] key) {
         return key.length >= TIE_BYTES;
@@ -114,16 +122,18 @@ final class ScoreIndex implements ScoreCursor.Source {
     }
 
     private Scored decode(byte[] key) {
+        return new Scored(members.member(nameOf(key)), scoreOf(key));
+    }
+
+    private static double scoreOf(byte[] key) {
         long sortable = ByteBuffer.wrap(key).getLong();
-        return new Scored(
-                members.member(nameOf(key)),
-                Double.longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable));
+        return Double.longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable);
     }
 
     /**
      * Returns the inclusive lower or the exclusive upper key of a bound. It never divides a tie.
      */
-    private static byte[] edge(Bound bound, boolean upper) {
+    static byte[] edge(Bound bound, boolean upper) {
         byte[] member = bound.member();
         if (member == null) {
             return key(sortable(bound.score()) + (bound.exclusive() == upper ? 0 : 1), Bytes.EMPTY);

@@ -131,8 +131,28 @@ final class SortedSetAlgebra {
                 call,
                 draft -> {
                     var result = new SortedSetValue(draft);
-                    compute(entry -> result.add(entry.member(), entry.score()));
+                    if (operation == Operation.UNION) {
+                        uniteInto(result);
+                    } else {
+                        compute(entry -> result.add(entry.member(), entry.score()));
+                    }
                 });
+    }
+
+    /** Aggregates in the result itself, which needs no memory. */
+    private void uniteInto(SortedSetValue result) {
+        for (Input input : inputs) {
+            input.table().forEach(entry -> merge(result, entry.member(), input.scoreOf(entry)));
+        }
+    }
+
+    private void merge(SortedSetValue result, byte[] member, double score) {
+        double old = result.score(member);
+        if (Double.isNaN(old)) {
+            result.add(member, score);
+        } else {
+            result.move(member, old, aggregate.applyAsDouble(old, score));
+        }
     }
 
     private void count() {

@@ -72,11 +72,11 @@ public final class SortedSetCommands {
                 .key(READ)
                 .ordinary(FAST)
                 .runs(SortedSetCommands::zmscore);
-        group.read("zrank", 3, "key member")
+        group.read("zrank", -3, "key member [WITHSCORE]")
                 .key(READ)
                 .ordinary(FAST)
                 .runs(call -> zrank(call, false));
-        group.read("zrevrank", 3, "key member")
+        group.read("zrevrank", -3, "key member [WITHSCORE]")
                 .key(READ)
                 .ordinary(FAST)
                 .runs(call -> zrank(call, true));
@@ -187,12 +187,28 @@ public final class SortedSetCommands {
     }
 
     private static void zrank(Call call, boolean reversed) {
+        if (call.count() > 4) {
+            throw CommandException.wrongArity(call.command().name());
+        }
+        boolean withScore = call.count() == 4;
+        if (withScore && !call.keyword(3).equals("WITHSCORE")) {
+            throw CommandException.syntax();
+        }
         SortedSetValue set = sortedSet(call);
-        long rank = set.rank(call.argument(2));
-        if (rank < 0) {
+        double score = set.score(call.argument(2));
+        if (Double.isNaN(score) && withScore) {
+            call.reply().nilArray();
+        } else if (Double.isNaN(score)) {
             call.reply().nil();
         } else {
+            long rank = set.rank(new Scored(call.argument(2), score));
+            if (withScore) {
+                call.reply().array(2);
+            }
             call.reply().integer(reversed ? set.size() - 1 - rank : rank);
+            if (withScore) {
+                call.reply().real(score);
+            }
         }
     }
 

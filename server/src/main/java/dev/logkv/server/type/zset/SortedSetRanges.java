@@ -168,7 +168,7 @@ final class SortedSetRanges {
             long start, long end, boolean reversed) {
         return set -> {
             Span span = Span.of(start, end, set.size());
-            return set.ranks(span.from(), span.count(), reversed);
+            return Selection.all(reversed).slice(span.from(), span.count());
         };
     }
 }

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * A sorted set: a member table whose values are scores. An inline one is kept in order, and a large
- * one has a {@link ScoreIndex}. Ranks are not stored, but found by counting. A score of -0 is
- * stored as 0.
+ * one has a {@link ScoreIndex} and may have a {@link RankTree}. A score of -0 is stored as 0.
  */
 public final class SortedSetValue extends MemberTable {
 
@@ -53,50 +52,42 @@ public final class SortedSetValue extends MemberTable {
             add(member, newScore);
         } else {
             byte[] name = Names.stored(member);
-            item.scores().delete(ScoreIndex.key(oldScore, name));
-            link(name, encode(newScore));
+            byte[] from = ScoreIndex.key(oldScore, name);
+            byte[] to = ScoreIndex.key(newScore, name);
+            members().put(name, encode(newScore));
+            item.scores().delete(from);
+            item.scores().put(to, Bytes.EMPTY);
+            RankTree.move(item, from, to);
         }
     }
 
-    /** Returns a member's rank in ascending order, or -1. It counts to the nearer end. */
-    long rank(byte[] member) {
-        double score = score(member);
-        if (Double.isNaN(score)) {
-            return -1;
-        }
-        var bound = new Bound(score, member, true);
-        try (ScoreCursor below = open(Selection.from(bound, true));
-                ScoreCursor above = open(Selection.from(bound, false))) {
-            for (long distance = 0; ; distance++) {
-                if (below.next() == null) {
-                    return distance;
-                }
-                if (above.next() == null) {
-                    return size() - 1 - distance;
-                }
-            }
-        }
-    }
-
-    /** Selects existing ranks, which count in a direction. It seeks from the nearer end. */
-    Selection ranks(long from, long count, boolean reversed) {
-        long fromOtherEnd = size() - 1 - from;
-        if (count == 0 || from <= fromOtherEnd) {
-            return Selection.all(reversed).slice(from, count);
-        }
-        Scored first = first(Selection.all(!reversed).slice(fromOtherEnd, 1));
-        return Selection.from(Bound.at(first, false), reversed).slice(0, count);
+    /** Returns the rank of an existing member, in ascending order. */
+    long rank(Scored entry) {
+        Bound bound = Bound.at(entry, true);
+        return item.isInline() ? count(Bound.LOWEST, bound) : new Ranks(this).countTo(bound, true);
     }
 
     /** Returns the number of members between two bounds. */
     long count(Bound min, Bound max) {
-        return min.equals(Bound.LOWEST) && max.equals(Bound.HIGHEST)
-                ? size()
-                : forEach(Selection.between(min, max, false), _ -> {});
+        if (min.equals(Bound.LOWEST) && max.equals(Bound.HIGHEST)) {
+            return size();
+        }
+        long stepsMax = stepsMax();
+        long count = walk(Selection.between(min, max, false).slice(0, stepsMax + 1), _ -> {});
+        return count <= stepsMax ? count : new Ranks(this).count(min, max);
     }
 
     /** Visits the members of a selection in its order, and returns their number. */
     long forEach(Selection selection, Consumer<Scored> visitor) {
+        boolean seeks =
+                !item.isInline()
+                        && selection.offset() > KeyRanks.STEPS_MAX
+                        && selection.limit() > 0;
+        return walk(seeks ? new Ranks(this).seek(selection) : selection, visitor);
+    }
+
+    /** Like {@link #forEach}, but it passes the selection's offset member by member. */
+    long walk(Selection selection, Consumer<Scored> visitor) {
         long count = 0;
         try (ScoreCursor cursor = open(selection)) {
             for (Scored entry = cursor.next(); entry != null; entry = cursor.next()) {
@@ -107,9 +98,11 @@ public final class SortedSetValue extends MemberTable {
         return count;
     }
 
-    /** Visits the members that {@link #ranks} selects. */
+    /** Visits the members from a rank on, which counts in a direction. */
     public void forEachMember(long from, long count, boolean reversed, Consumer<byte[]> visitor) {
-        forEach(ranks(from, count, reversed), scored -> visitor.accept(scored.member()));
+        forEach(
+                Selection.all(reversed).slice(from, count),
+                scored -> visitor.accept(scored.member()));
     }
 
     /** Visits and removes the members of a selection, and returns their number. */
@@ -141,7 +134,7 @@ public final class SortedSetValue extends MemberTable {
             } else {
                 keys.forEach(key -> item.scores().delete(key));
             }
-            keys.forEach(key -> removeUnlinked(ScoreIndex.nameOf(key)));
+            keys.forEach(this::removeUnindexed);
             return count;
         }
         Scored lowest = firstAndLast[selection.reversed() ? 1 : 0];
@@ -175,16 +168,30 @@ public final class SortedSetValue extends MemberTable {
     @Override
     protected void link(byte[] name, byte[] value) {
         members().put(name, value);
-        item.scores().put(ScoreIndex.key(decode(value), name), Bytes.EMPTY);
+        byte[] key = ScoreIndex.key(decode(value), name);
+        item.scores().put(key, Bytes.EMPTY);
+        RankTree.count(item, key, 1);
     }
 
     @Override
     protected boolean unlink(byte[] name) {
         byte[] value = members().get(name);
         if (value != null) {
-            item.scores().delete(ScoreIndex.key(decode(value), name));
+            byte[] key = ScoreIndex.key(decode(value), name);
+            item.scores().delete(key);
+            RankTree.count(item, key, -1);
         }
         return value != null;
+    }
+
+    /** Removes the member of an index key, which the caller deletes. */
+    private void removeUnindexed(byte[] key) {
+        RankTree.count(item, key, -1);
+        removeUnlinked(ScoreIndex.nameOf(key));
+    }
+
+    private long stepsMax() {
+        return item.isInline() ? size() : KeyRanks.stepsMax(item);
     }
 
     /** Estimates the bytes that it takes to copy a member, or to remove it as part of a range. */
@@ -233,7 +240,7 @@ public final class SortedSetValue extends MemberTable {
                 Selection.between(Bound.at(lowest, false), Bound.at(highest, false), false),
                 entry -> {
                     byte[] key = indexKey(entry);
-                    removeUnlinked(ScoreIndex.nameOf(key));
+                    removeUnindexed(key);
                     if (ScoreIndex.mayTie(key)) {
                         item.scores().delete(key);
                     } else {
@@ -278,7 +285,7 @@ public final class SortedSetValue extends MemberTable {
         return new ScoreIndex(item, reversed ? end : start, reversed ? start : end, reversed);
     }
 
-    private Scored first(Selection selection) {
+    Scored first(Selection selection) {
         try (ScoreCursor cursor = open(selection)) {
             return Objects.requireNonNull(cursor.next(), "the score index lacks a member");
         }

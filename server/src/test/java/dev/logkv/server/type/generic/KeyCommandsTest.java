@@ -108,23 +108,6 @@ class KeyCommandsTest {
     }
 
     @Test
-    void copyAndTrim_pastTheWriteLimit_changeNothingAndSmallerPartsWork() {
-        for (int from = 0; from < 10_000; from += 1000) {
-            server.run(
-                    IntStream.range(from, from + 1000)
-                            .mapToObj(i -> i + " m" + i)
-                            .collect(Collectors.joining(" ", "ZADD z ", "")));
-        }
-        server.restart(options -> options.memoryBytes(4 << 20));
-
-        for (String command : List.of("COPY z other", "MOVE z 1", "ZREMRANGEBYSCORE z 0 4999")) {
-            assertThat(server.run(command)).startsWith("-OOM the data that the command writes");
-        }
-        server.expect("ZCARD z", ":10000");
-        server.expect("ZREMRANGEBYRANK z 0 1999", ":2000");
-    }
-
-    @Test
     void names_longerThanTheStoresKeys_areKeptApartAndListedInFull() {
         List<String> names =
                 Stream.of(511, 512, 513, 70_000)

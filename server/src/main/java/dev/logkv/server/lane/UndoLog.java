@@ -1,0 +1,196 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.Bucket;
+import dev.logkv.CacheOnly;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.Write;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Overlay;
+import dev.logkv.server.storage.Spill;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a command atomic whose writes take several commits. Each commit also stores a record with
+ * the values that it replaces, and the round's own commit deletes all records. Records that a round
+ * finds at its start are thus those of an unfinished command, after a crash, a failover or a failed
+ * commit. They are undone, newest first, before anything is read.
+ *
+ * <p>The event loop waits for these commits, so no other command sees the state between them.
+ * Followers do, and therefore serve no reads while there is a record.
+ */
+final class UndoLog implements Spill {
+    /** On disk: never change. */
+    private static final byte[] PREFIX = Text.bytes("undo");
+
+    /** A record ends after the old value with which it reaches this size. */
+    private static final int RECORD_BYTES = 256 << 10;
+
+    private final Backend backend;
+    private final Overlay overlay;
+    private final Failures failures;
+    private long recordCount;
+
+    /** The size of the records, which is about the disk space that undoing them takes. */
+    private long recordBytes;
+
+    private boolean needsRecovery = true;
+    private @Nullable Throwable failure;
+
+    UndoLog(Backend backend, Overlay overlay, Failures failures) {
+        this.backend = backend;
+        this.overlay = overlay;
+        this.failures = failures;
+    }
+
+    /** Undoes any unfinished command, unless the lane follows. It may wait for the disk. */
+    void beginRound() {
+        failure = null;
+        recordCount = 0;
+        recordBytes = 0;
+        if (backend.isFollower()) {
+            distrust();
+        } else if (needsRecovery && backend.store() != null) {
+            needsRecovery = false;
+            undoTo(0);
+        }
+    }
+
+    /** Adds the deletion of the records to the round's writes, or throws if it must not commit. */
+    void endRound() {
+        if (failure != null) {
+            throw new CompletionException(failure);
+        }
+        if (recordCount > 0) {
+            distrust(); // the commit may fail
+            overlay.begin();
+            try {
+                overlay.bucket(Layout.STATE).deleteRange(Range.prefix(PREFIX));
+            } finally {
+                overlay.release();
+            }
+        }
+    }
+
+    /** Learns that the store may have records that this lane does not know. */
+    void distrust() {
+        needsRecovery = true;
+    }
+
+    /** Returns whether the round's data has only a part of some command's writes. */
+    boolean hasRecords() {
+        return overlay.bucket(Layout.STATE).contains(key(0));
+    }
+
+    /** An application that embeds the server may use the other buckets at any time. */
+    @Override
+    public boolean accepts(String bucket) {
+        return Layout.isReserved(bucket);
+    }
+
+    @Override
+    public long position() {
+        return recordCount;
+    }
+
+    @Override
+    public void write(String bucket, List<Write> writes) {
+        Bucket stored = store().findBucket(bucket);
+        for (int from = 0, to = 0; from < writes.size(); from = to) {
+            var replaced = new ArrayList<Write>();
+            for (long bytes = 0; to < writes.size() && bytes < RECORD_BYTES; to++) {
+                byte[] key = writes.get(to).key();
+                byte[] value = stored == null ? null : stored.get(key);
+                replaced.add(new Write(key, value, Write.NO_DEADLINE, 0));
+                bytes += value == null ? 0 : value.length;
+            }
+            append(bucket, writes.subList(from, to), new UndoRecord(bucket, replaced).encode());
+        }
+    }
+
+    @Override
+    public void undoTo(long position) {
+        if (failure == null) {
+            try {
+                CacheOnly.suspend(() -> undoStored(position));
+                recordCount = position;
+            } catch (RuntimeException | Error e) {
+                overlay.refuse(fail(e));
+            }
+        }
+    }
+
+    private void append(String bucket, List<Write> writes, byte[] record) {
+        Overlay part = part(bucket, writes);
+        Layout.raise(part);
+        part.bucket(Layout.STATE).put(key(recordCount), record);
+        part.markGrowing();
+        recordBytes += record.length;
+        if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)) {
+            throw CommandException.abort(
+                    "DISKFULL the disk has no room for so large a change; nothing was changed. Smaller deletes still work");
+        }
+        try {
+            backend.committer().commitPart(part.drain());
+            recordCount++;
+        } catch (RuntimeException | Error e) {
+            CommandException error = fail(e);
+            overlay.refuse(error);
+            throw error;
+        }
+    }
+
+    /** Only point reads, so that corruption elsewhere in the store does not stop the lane. */
+    private void undoStored(long position) {
+        Bucket state = store().findBucket(Layout.STATE);
+        if (state == null) {
+            return;
+        }
+        long end = position;
+        while (state.read(key(end), _ -> true) != null) {
+            end++;
+        }
+        for (long number = end - 1; number >= position; number--) {
+            UndoRecord record = UndoRecord.decode(Objects.requireNonNull(state.get(key(number))));
+            Overlay part = part(record.bucket(), record.writes());
+            Layout.raise(part); // the record may restore the marker, but earlier records remain
+            part.bucket(Layout.STATE).delete(key(number));
+            backend.committer().commitPart(part.drain());
+        }
+    }
+
+    private Overlay part(String bucket, List<Write> writes) {
+        var part = new Overlay(store(), Long.MAX_VALUE);
+        part.begin();
+        BucketView view = part.bucket(bucket);
+        writes.forEach(write -> view.write(write.key(), write.value(), write.deadline()));
+        return part;
+    }
+
+    /** Fails the round. The next one finds out what was stored. */
+    private CommandException fail(Throwable cause) {
+        distrust();
+        failure = Failures.unwrap(cause);
+        return failure instanceof NotCommittedException
+                ? CommandException.abort("TRYAGAIN the command was not applied")
+                : failures.ofCommand(failure);
+    }
+
+    private LogKV store() {
+        return Objects.requireNonNull(backend.store());
+    }
+
+    private static byte[] key(long number) {
+        return Bytes.concat(PREFIX, Bytes.ofLong(number));
+    }
+}

@@ -1,0 +1,179 @@
+package dev.logkv.server.type.zset;
+
+import dev.logkv.Range;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.zset.RankNode.Link;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A counted B+ tree whose leaves are ranges of a large sorted set's score index. The root is in the
+ * key's body, and a set without a body is a single leaf. A leaf may have any size, so writers only
+ * keep the counts exact; {@link KeyRanks} divides the leaves. Empty leaves and nodes are deleted,
+ * but none are merged. The caller saves the key after a change. Not thread-safe.
+ */
+final class RankTree {
+
+    /** A range of the score index, the number of its keys, and of those before it. */
+    record Leaf(Range range, long count, long countBefore) {}
+
+    /** The first byte of a node's key among the elements. On disk: never renumber. */
+    private static final long NODE = 3;
+
+    /** Every change of a score rewrites up to two nodes per level. */
+    private static final int LINKS_MAX = 48;
+
+    private final Item item;
+    private long lastNumber;
+    private byte[] root;
+
+    RankTree(Item item) {
+        this.item = item;
+        if (exists(item)) {
+            ByteBuffer body = ByteBuffer.wrap(item.body());
+            lastNumber = Varints.get(body);
+            root = Arrays.copyOfRange(item.body(), body.position(), body.limit());
+        } else {
+            root = RankNode.encode(List.of(new Link(Bytes.EMPTY, item.size(), RankNode.LEAF)));
+        }
+    }
+
+    /** Returns whether a large sorted set has a tree. */
+    static boolean exists(Item item) {
+        return item.body().length > 0;
+    }
+
+    /** Counts a key that enters the index (1) or leaves it (-1), if there is a tree. */
+    static void count(Item item, byte[] key, int change) {
+        if (exists(item)) {
+            var tree = new RankTree(item);
+            tree.setRoot(tree.count(tree.root, key, change));
+        }
+    }
+
+    /** Counts the replacement of a key. The nodes above both keys stay as they are. */
+    static void move(Item item, byte[] from, byte[] to) {
+        if (exists(item)) {
+            new RankTree(item).move(from, to);
+        }
+    }
+
+    Leaf leafOf(byte[] key) {
+        return descend((node, _) -> node.seek(key));
+    }
+
+    /** Returns the leaf with a rank, which must exist. */
+    Leaf leafAt(long rank) {
+        return descend((node, before) -> node.seek(rank - before));
+    }
+
+    /** Divides a leaf at a key, from which on it has some of its keys, but not all. */
+    void divide(byte[] start, long upperCount) {
+        Link upper = divide(root, this::setRoot, new Link(start, upperCount, RankNode.LEAF));
+        if (upper != null) {
+            setRoot(RankNode.encode(List.of(add(RankNode.decode(root)), upper)));
+        }
+    }
+
+    private Leaf descend(ObjLongConsumer<RankNode> seeker) {
+        byte[] start = Bytes.EMPTY;
+        byte[] end = null;
+        long before = 0;
+        for (var node = new RankNode(root); ; node = new RankNode(read(node.child()))) {
+            seeker.accept(node, before);
+            start = node.start(start);
+            end = node.end(end);
+            before += node.countBefore();
+            if (node.child() == RankNode.LEAF) {
+                return new Leaf(Range.of(start, end), node.count(), before);
+            }
+        }
+    }
+
+    private void move(byte[] from, byte[] to) {
+        boolean rises = Arrays.compareUnsigned(from, to) < 0;
+        byte[] bytes = root;
+        Consumer<byte[]> writer = this::setRoot;
+        while (true) {
+            RankNode node = new RankNode(bytes).seek(rises ? from : to);
+            int lower = node.index();
+            if (node.seek(rises ? to : from).index() != lower) {
+                writer.accept(count(count(bytes, to, 1), from, -1));
+                return;
+            }
+            if (node.child() == RankNode.LEAF) {
+                return;
+            }
+            bytes = read(node.child());
+            writer = changed -> write(node.child(), changed);
+        }
+    }
+
+    /** Changes the nodes below one, and returns its new content. */
+    private byte[] count(byte[] bytes, byte[] key, int change) {
+        RankNode node = new RankNode(bytes).seek(key);
+        if (node.child() != RankNode.LEAF) {
+            write(node.child(), count(read(node.child()), key, change));
+        }
+        return node.withCount(node.count() + change);
+    }
+
+    /** Adds a leaf below a node. If that node is split, it returns the link to the upper half. */
+    private @Nullable Link divide(byte[] bytes, Consumer<byte[]> writer, Link leaf) {
+        RankNode node = new RankNode(bytes).seek(leaf.start());
+        long child = node.child();
+        Link upper =
+                child == RankNode.LEAF
+                        ? leaf
+                        : divide(read(child), changed -> write(child, changed), leaf);
+        if (upper == null) {
+            return null;
+        }
+        byte[] divided = node.dividedBy(upper);
+        List<Link> links = RankNode.decode(divided);
+        if (links.size() <= LINKS_MAX) {
+            writer.accept(divided);
+            return null;
+        }
+        // Leaves are mostly divided in key order, so the part that they have passed stays full.
+        int kept = Math.clamp(node.index(), LINKS_MAX / 4, 3 * LINKS_MAX / 4);
+        Link added = add(links.subList(kept, links.size()));
+        writer.accept(RankNode.encode(links.subList(0, kept)));
+        setRoot(root); // stores the last number
+        return added;
+    }
+
+    private Link add(List<Link> links) {
+        write(++lastNumber, RankNode.encode(links));
+        return new Link(
+                links.getFirst().start(), links.stream().mapToLong(Link::count).sum(), lastNumber);
+    }
+
+    private void setRoot(byte[] node) {
+        root = node;
+        item.setBody(node.length == 0 ? node : Bytes.concat(Varints.encode(lastNumber), node));
+    }
+
+    private byte[] read(long number) {
+        return Objects.requireNonNull(item.elements().get(key(number)), "a rank tree lacks a node");
+    }
+
+    private void write(long number, byte[] node) {
+        if (node.length == 0) {
+            item.elements().delete(key(number));
+        } else {
+            item.elements().put(key(number), node);
+        }
+    }
+
+    private static byte[] key(long number) {
+        return Bytes.ofLong(NODE << 56 | number);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.logkv.server.type.zset;
+
+import dev.logkv.server.keyspace.Names;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ranks, counts and offsets in a large sorted set. It adds to {@link KeyRanks} what keys alone do
+ * not tell: the order within a {@linkplain ScoreIndex tie}, and lexicographic bounds.
+ */
+final class Ranks {
+    private final SortedSetValue set;
+    private final KeyRanks keys;
+
+    Ranks(SortedSetValue set) {
+        this.set = set;
+        keys = new KeyRanks(set.item());
+    }
+
+    /**
+     * Returns the number of members before a lower bound, or up to an upper one. It must have a
+     * score.
+     */
+    long countTo(Bound bound, boolean upper) {
+        if (isEnd(bound, upper)) {
+            return upper ? set.size() : 0;
+        }
+        byte[] key = keyOf(bound, upper);
+        byte[] member = bound.member();
+        long count = keys.countBefore(key);
+        if (member != null && member.length >= Names.PREFIX_BYTES) {
+            var end = new Bound(bound.score(), member, bound.exclusive() == upper);
+            count += set.walk(Selection.between(ScoreIndex.boundAt(key), end, false), _ -> {});
+        }
+        return count;
+    }
+
+    /** Returns the number of members between two bounds. */
+    long count(Bound min, Bound max) {
+        Bound from = withScore(min);
+        Bound to = withScore(max);
+        if (from != null && to != null && isCheap(from, false) && isCheap(to, true)) {
+            return Math.max(0, countTo(to, true) - countTo(from, false));
+        }
+        long count = set.walk(Selection.between(min, max, false), _ -> {});
+        prepare(from, false, count);
+        prepare(to, true, count);
+        return count;
+    }
+
+    /** Returns an equivalent selection, without an offset if that is faster. */
+    Selection seek(Selection selection) {
+        boolean reversed = selection.reversed();
+        if (!isEnd(selection.start(), reversed)
+                && selection.offset() <= KeyRanks.stepsMax(set.item())) {
+            return selection;
+        }
+        Bound start = withScore(selection.start());
+        if (selection.offset() >= set.size()) {
+            return selection.slice(0, 0);
+        }
+        prepare(start, reversed, selection.offset());
+        if (start == null || withScore(selection.end()) == null || !isCheap(start, reversed)) {
+            return selection;
+        }
+        long rank =
+                countTo(start, reversed)
+                        + (reversed ? -1 - selection.offset() : selection.offset());
+        if (rank < 0 || rank >= set.size()) {
+            return selection.slice(0, 0);
+        }
+        Bound first = boundAt(rank);
+        return new Selection(
+                reversed ? selection.min() : first,
+                reversed ? first : selection.max(),
+                reversed,
+                0,
+                selection.limit());
+    }
+
+    private Bound boundAt(long rank) {
+        byte[] key = keys.keyAt(rank);
+        Bound bound = ScoreIndex.boundAt(key);
+        if (!ScoreIndex.mayTie(key)) {
+            return bound;
+        }
+        long tied = rank - keys.countBefore(keyOf(bound, false));
+        return Bound.at(set.first(Selection.from(bound, false).slice(tied, 1)), false);
+    }
+
+    private boolean isCheap(Bound bound, boolean upper) {
+        return isEnd(bound, upper) || keys.isCheap(keyOf(bound, upper));
+    }
+
+    private void prepare(@Nullable Bound bound, boolean upper, long steps) {
+        if (bound != null && !isCheap(bound, upper)) {
+            keys.prepare(keyOf(bound, upper), steps);
+        }
+    }
+
+    /** Returns null for a lexicographic bound among different scores, where it has no rank. */
+    private @Nullable Bound withScore(Bound bound) {
+        if (!Double.isNaN(bound.score())) {
+            return bound;
+        }
+        double score = set.first(Selection.all(false)).score();
+        return score == set.first(Selection.all(true)).score()
+                ? new Bound(score, bound.member(), bound.exclusive())
+                : null;
+    }
+
+    private static boolean isEnd(Bound bound, boolean upper) {
+        return bound.equals(upper ? Bound.HIGHEST : Bound.LOWEST);
+    }
+
+    /** Returns the key at which a bound cuts the index, or the start of the tie that it cuts. */
+    private static byte[] keyOf(Bound bound, boolean upper) {
+        byte[] member = bound.member();
+        if (member == null) {
+            return ScoreIndex.edge(bound, upper);
+        }
+        return ScoreIndex.edge(
+                bound, bound.exclusive() != upper && member.length < Names.PREFIX_BYTES);
+    }
+}
