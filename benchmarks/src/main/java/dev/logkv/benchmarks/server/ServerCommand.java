@@ -22,7 +22,7 @@ public final class ServerCommand {
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
         add(server, "queues", new Queues(), "A queue on a list and on a sorted set, over time.");
         add(server, "leaderboard", new Leaderboard(), "Updates and ranks in a large sorted set.");
-add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
+        add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
         add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
         add(server, "beyond-memory", new BeyondMemory(), "Cold reads beside Kvrocks. Needs root.");
         return server;

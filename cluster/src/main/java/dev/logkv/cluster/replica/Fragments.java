@@ -5,8 +5,8 @@ import dev.logkv.Bucket;
 import dev.logkv.Range;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * The {@linkplain Entry.Fragment fragments} of an incomplete round. They are in the store, so that
@@ -31,16 +31,15 @@ final class Fragments {
 
     /** Returns the round that a last fragment completes. */
     Entry.Round assemble(Entry.Fragment last) {
-        var pieces = new ArrayList<byte[]>();
+        int length = last.bytes().length;
         for (int number = 0; number < last.number(); number++) {
-            pieces.add(Objects.requireNonNull(state.get(key(number)), "a fragment is missing"));
+            length += read(number, ByteBuffer::remaining);
         }
-        pieces.add(last.bytes());
-        ByteBuffer round =
-                ByteBuffer.allocate(pieces.stream().mapToInt(piece -> piece.length).sum());
-        pieces.forEach(round::put);
-        pieces.clear();
-        return (Entry.Round) Entry.decode(round.flip());
+        ByteBuffer round = ByteBuffer.allocate(length);
+        for (int number = 0; number < last.number(); number++) {
+            read(number, round::put);
+        }
+        return (Entry.Round) Entry.decode(round.put(last.bytes()).flip());
     }
 
     /** Deletes all fragments. An accepted round has either completed them or broken their chain. */
@@ -49,6 +48,12 @@ final class Fragments {
             batch.deleteRange(state, Range.prefix(PREFIX));
             exist = false;
         }
+    }
+
+    private <T> T read(int number, Function<ByteBuffer, T> reader) {
+        return Objects.requireNonNull(
+                state.read(key(number), piece -> reader.apply(piece.asByteBuffer())),
+                "a fragment is missing");
     }
 
     private static byte[] key(int number) {

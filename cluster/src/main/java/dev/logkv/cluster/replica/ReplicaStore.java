@@ -63,6 +63,9 @@ public final class ReplicaStore implements AutoCloseable {
      */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
+    /** The heap has room for one assembled round, not for one per shard. */
+    private static final Object LARGE_ROUND = new Object();
+
     private final LogKV store;
     private final Bucket state;
     private final Fragments fragments;
@@ -212,7 +215,9 @@ public final class ReplicaStore implements AutoCloseable {
             }
             case Entry.Fragment fragment when applied.matches(fragment.basis(), logged.term()) -> {
                 if (fragment.isLast()) {
-                    return applyRound(logged, fragments.assemble(fragment));
+                    synchronized (LARGE_ROUND) {
+                        return applyRound(logged, fragments.assemble(fragment));
+                    }
                 }
                 write(
                         applied.accepting(logged, applied.millis()),

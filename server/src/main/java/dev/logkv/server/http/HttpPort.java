@@ -68,6 +68,7 @@ public final class HttpPort implements AutoCloseable {
                         () -> cluster == null ? null : cluster.topology(),
                         System::nanoTime);
         status = new StatusPage(deployment, statistics, slowLog, health);
+        statistics.onProgress(health::beat);
         pages =
                 Map.of(
                         "/",

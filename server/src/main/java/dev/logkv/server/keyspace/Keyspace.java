@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class Keyspace {
     private boolean swapPending;
     private boolean allowsAllDatabases = true;
     private boolean mayRaiseLayout = true;
+    private BooleanSupplier hasRoom = () -> true;
     private boolean countsLookups;
     private boolean keepsExpired;
     private long hits;
@@ -152,6 +154,16 @@ public final class Keyspace {
     /** Returns whether every node that has or may get this data reads layout 2. */
     public boolean mayRaiseLayout() {
         return mayRaiseLayout;
+    }
+
+    /** Returns whether a query may store an index of layout 2, which it can do without. */
+    public boolean mayBuildIndex() {
+        return !keepsExpired && mayRaiseLayout && !overlay.isHalfFull() && hasRoom.getAsBoolean();
+    }
+
+    /** Sets what tells whether the disk has room for new data. */
+    public void setRoomCheck(BooleanSupplier check) {
+        hasRoom = check;
     }
 
     public void setMayRaiseLayout(boolean may) {

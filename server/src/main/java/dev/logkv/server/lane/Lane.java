@@ -124,7 +124,8 @@ public final class Lane implements Owner {
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
-        undoLog = new UndoLog(backend, overlay, failures);
+        undoLog = new UndoLog(backend, overlay, failures, statistics);
+        keyspace.setRoomCheck(() -> backend.committer().hasRoomFor(ROUND_BYTES_MAX));
         rehearsals = parking.rehearsalsOf(keyspace, backend);
         int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
         var replies = new ReplyBuffer(commandBytesMax, bufferBytes);

@@ -4,7 +4,9 @@ import dev.logkv.Bucket;
 import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
@@ -13,10 +15,13 @@ import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
+import dev.logkv.server.storage.Scan;
 import dev.logkv.server.storage.Spill;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,7 @@ final class UndoLog implements Spill {
     private final Backend backend;
     private final Overlay overlay;
     private final Failures failures;
+    private final Statistics statistics;
     private long recordCount;
 
     /** The size of the records, which is about the disk space that undoing them takes. */
@@ -47,31 +53,36 @@ final class UndoLog implements Spill {
     private boolean needsRecovery = true;
     private @Nullable Throwable failure;
 
-    UndoLog(Backend backend, Overlay overlay, Failures failures) {
+    UndoLog(Backend backend, Overlay overlay, Failures failures, Statistics statistics) {
         this.backend = backend;
         this.overlay = overlay;
         this.failures = failures;
+        this.statistics = statistics;
     }
 
     /** Undoes any unfinished command, unless the lane follows. It may wait for the disk. */
     void beginRound() {
         failure = null;
-        recordCount = 0;
-        recordBytes = 0;
         if (backend.isFollower()) {
             distrust();
         } else if (needsRecovery && backend.store() != null) {
             needsRecovery = false;
             undoTo(0);
+            if (failure != null) {
+                overlay.refuse(unfinishedBuckets()::contains, fail(failure));
+            }
         }
     }
 
     /** Adds the deletion of the records to the round's writes, or throws if it must not commit. */
     void endRound() {
+        boolean hasSpilled = recordCount > 0;
+        recordCount = 0;
+        recordBytes = 0;
         if (failure != null) {
             throw new CompletionException(failure);
         }
-        if (recordCount > 0) {
+        if (hasSpilled) {
             distrust(); // the commit may fail
             overlay.begin();
             try {
@@ -92,10 +103,13 @@ final class UndoLog implements Spill {
         return overlay.bucket(Layout.STATE).contains(key(0));
     }
 
-    /** An application that embeds the server may use the other buckets at any time. */
+    /**
+     * An application that embeds the server may use its buckets at any time, and every command
+     * reads the state.
+     */
     @Override
     public boolean accepts(String bucket) {
-        return Layout.isReserved(bucket);
+        return Database.BUCKETS.contains(bucket);
     }
 
     @Override
@@ -125,27 +139,36 @@ final class UndoLog implements Spill {
                 CacheOnly.suspend(() -> undoStored(position));
                 recordCount = position;
             } catch (RuntimeException | Error e) {
-                overlay.refuse(fail(e));
+                overlay.refuse(this::accepts, fail(e));
             }
         }
     }
 
     private void append(String bucket, List<Write> writes, byte[] record) {
-        Overlay part = part(bucket, writes);
+        // An old and a new value that are both large would need too much memory in one commit.
+        boolean isLarge = record.length > backend.committer().bytesMax() / 2;
+        Overlay part = part(bucket, isLarge ? List.of() : writes);
         Layout.raise(part);
         part.bucket(Layout.STATE).put(key(recordCount), record);
-        part.markGrowing();
         recordBytes += record.length;
+        commitNew(part);
+        recordCount++;
+        if (isLarge) {
+            commitNew(part(bucket, writes));
+        }
+    }
+
+    private void commitNew(Overlay part) {
         if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)) {
             throw CommandException.abort(
                     "DISKFULL the disk has no room for so large a change; nothing was changed. Smaller deletes still work");
         }
         try {
-            backend.committer().commitPart(part.drain());
-            recordCount++;
+            part.markGrowing();
+            commit(part);
         } catch (RuntimeException | Error e) {
             CommandException error = fail(e);
-            overlay.refuse(error);
+            overlay.refuse(this::accepts, error);
             throw error;
         }
     }
@@ -163,10 +186,28 @@ final class UndoLog implements Spill {
         for (long number = end - 1; number >= position; number--) {
             UndoRecord record = UndoRecord.decode(Objects.requireNonNull(state.get(key(number))));
             Overlay part = part(record.bucket(), record.writes());
-            Layout.raise(part); // the record may restore the marker, but earlier records remain
+
             part.bucket(Layout.STATE).delete(key(number));
-            backend.committer().commitPart(part.drain());
+            commit(part);
         }
+    }
+
+    /** Returns the buckets that the records name. The others can be read before the undo. */
+    private Set<String> unfinishedBuckets() {
+        var names = new HashSet<String>();
+        try (Scan scan = overlay.bucket(Layout.STATE).scan(Range.prefix(PREFIX))) {
+            while (scan.next()) {
+                names.add(UndoRecord.bucketOf(scan.valueStart(LogKV.BUCKET_NAME_BYTES_MAX)));
+            }
+            return names;
+        } catch (RuntimeException _) {
+            return Set.copyOf(Database.BUCKETS); // the undo has reported the same failure
+        }
+    }
+
+    private void commit(Overlay part) {
+        backend.committer().commitPart(part.drain());
+        statistics.reportProgress();
     }
 
     private Overlay part(String bucket, List<Write> writes) {

@@ -22,6 +22,11 @@ record UndoRecord(String bucket, List<Write> writes) {
         return new UndoRecord(bucket, writes);
     }
 
+    /** Decodes only the bucket, from the start of a record. */
+    static String bucketOf(byte[] start) {
+        return Text.of(Varints.getPrefixed(ByteBuffer.wrap(start)));
+    }
+
     byte[] encode() {
         byte[] name = Text.bytes(bucket);
         int length = Varints.prefixedLength(name);

@@ -69,6 +69,7 @@ public final class Statistics {
     private final Map<String, Long> errors = new ConcurrentHashMap<>();
     private volatile AtomicLongArray commands = new AtomicLongArray(0);
     private @Nullable Latencies latencies;
+    private volatile Runnable progressListener = () -> {};
 
     // These are confined to the event loop. A command gets its histogram at its first execution.
     private final LatencySpikes spikes = new LatencySpikes();
@@ -84,6 +85,16 @@ public final class Statistics {
     /** Returns null unless latencies are measured. */
     public @Nullable Latencies latencies() {
         return latencies;
+    }
+
+    /** Sets who learns of {@link #reportProgress}. */
+    public void onProgress(Runnable listener) {
+        progressListener = listener;
+    }
+
+    /** Reports that the event loop is not stuck, although a long command occupies it. */
+    public void reportProgress() {
+        progressListener.run();
     }
 
     public LatencySpikes spikes() {

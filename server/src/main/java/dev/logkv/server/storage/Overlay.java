@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ public final class Overlay {
     private boolean hasOverflowed;
     private boolean isRoundFull;
     private @Nullable CommandException refusal;
+    private Predicate<String> isRefused = _ -> true;
 
     /** Null unless a savepoint of this round has spilled. */
     private @Nullable Spill spill;
@@ -108,8 +110,9 @@ public final class Overlay {
         commitBytesMax = bytesMax;
     }
 
-    /** Fails all further use of data in this round. */
-    public void refuse(CommandException error) {
+    /** Fails all further use of some buckets in this round. */
+    public void refuse(Predicate<String> names, CommandException error) {
+        isRefused = names;
         refusal = error;
     }
 
@@ -149,7 +152,7 @@ public final class Overlay {
 
     /** Returns a view of a bucket, which need not exist. It is valid for the current round. */
     public BucketView bucket(String name) {
-        if (refusal != null) {
+        if (refusal != null && isRefused.test(name)) {
             throw refusal;
         }
         BucketView view = buckets.get(name);

@@ -120,6 +120,7 @@ class LargeCommandTest {
         assertSameData();
         runOnBoth("FLUSHDB", "SET d " + "v".repeat(60_000), "HSET h f " + "v".repeat(60_000));
         assertSameData();
+        runOnBoth("HSET h f " + "w".repeat(120_000), "HGET h f");
     }
 
     @Test
@@ -160,7 +161,7 @@ class LargeCommandTest {
             if (records().size() > 1) {
                 commitsLeft.set(1);
                 assertThat(client.run("ZSCORE z m100")).contains("injected");
-                assertThat(client.run("PING")).isEqualTo("+PONG");
+                assertThat(client.run("HLEN h")).isEqualTo(":" + MEMBERS);
             }
             if (commits % 2 == 0) {
                 stop();

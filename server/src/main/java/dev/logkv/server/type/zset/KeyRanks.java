@@ -25,9 +25,6 @@ final class KeyRanks {
     /** Passing this many keys costs about as much as a seek. Larger leaves are divided. */
     static final int STEPS_MAX = 2 * LEAF_KEYS;
 
-    /** Passing this many keys takes a few milliseconds. */
-    private static final int AFFORDABLE_KEYS = 1 << 14;
-
     /** Bounds what one query writes. */
     private static final int DIVIDED_KEYS_MAX = 1 << 20;
 
@@ -46,6 +43,11 @@ final class KeyRanks {
 
     /** Returns the number of keys before one, which need not exist. */
     long countBefore(byte[] key) {
+        return countBefore(key, Long.MAX_VALUE);
+    }
+
+    /** If it gives up after some steps, the result is wrong, but the leaf is smaller. */
+    private long countBefore(byte[] key, long stepsMax) {
         Leaf leaf = tree.leafOf(key);
         long steps = 0;
         boolean fromEnd = false;
@@ -54,7 +56,7 @@ final class KeyRanks {
                         leaf.count() <= STEPS_MAX
                                 ? null
                                 : item.scores().scan(Range.of(key, leaf.range().to()))) {
-            while (!fromEnd && below.next()) {
+            while (!fromEnd && steps < stepsMax && below.next()) {
                 fromEnd = above != null && !above.next();
                 steps += fromEnd ? 0 : 1;
             }
@@ -79,12 +81,14 @@ final class KeyRanks {
 
     /** Returns whether {@link #countBefore} is sure to be cheap for a key. */
     boolean isCheap(byte[] key) {
-        return tree.leafOf(key).count() <= AFFORDABLE_KEYS;
+        return tree.leafOf(key).count() <= TREELESS_STEPS_MAX;
     }
 
     /** Works towards {@link #isCheap}, for about as long as passing some members has taken. */
     void prepare(byte[] key, long steps) {
-        afterCounting(tree.leafOf(key), false, Math.max(steps, AFFORDABLE_KEYS));
+        if (steps > TREELESS_STEPS_MAX && item.keyspace().mayBuildIndex()) {
+            countBefore(key, 2 * steps);
+        }
     }
 
     private void afterCounting(Leaf leaf, boolean fromEnd, long steps) {
@@ -97,9 +101,7 @@ final class KeyRanks {
     /** Turns about a number of keys at one end of a leaf into leaves of their own. */
     private void divide(Leaf leaf, boolean fromEnd, long keys) {
         Keyspace keyspace = item.keyspace();
-        if (keyspace.keepsExpired()
-                || !keyspace.mayRaiseLayout()
-                || keyspace.overlay().isHalfFull()) {
+        if (!keyspace.mayBuildIndex()) {
             return;
         }
         keyspace.raiseLayout();
