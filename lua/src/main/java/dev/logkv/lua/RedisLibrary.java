@@ -53,9 +53,9 @@ final class RedisLibrary {
         number(lua, "REPL_NONE", "REPL_AOF", "REPL_REPLICA", "REPL_ALL");
         lua.getField("REPL_REPLICA");
         lua.setField("REPL_SLAVE");
-        lua.push("7.0.15");
+        lua.push("7.2.11");
         lua.setField("REDIS_VERSION");
-        lua.push(0x07_00_0f);
+        lua.push(0x07_02_0b);
         lua.setField("REDIS_VERSION_NUM");
     }
 

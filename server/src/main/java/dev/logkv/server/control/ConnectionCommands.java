@@ -31,7 +31,7 @@ import java.util.List;
 public final class ConnectionCommands {
 
     /** The release of Redis whose replies the server reproduces. Clients choose features by it. */
-    static final String REDIS_VERSION = "7.0.15";
+    static final String REDIS_VERSION = "7.2.11";
 
     private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
 

@@ -2,12 +2,9 @@ package dev.logkv.server.resp;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
-import java.math.RoundingMode;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Parses and formats integers and doubles exactly as Redis 7.0 does. */
+/** Parses and formats integers and doubles as Redis 7.2 does. */
 public final class Numbers {
     public static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
     public static final String NOT_A_FLOAT = "ERR value is not a valid float";
@@ -29,8 +26,8 @@ public final class Numbers {
     private static final Pattern ZERO =
             Pattern.compile("[+-]?+(0[xX])?+[0.]*+([eEpP][+-]?+\\d++)?+");
 
-    /** The precision of C's {@code %.17g}. */
-    private static final MathContext SIGNIFICANT = new MathContext(17, RoundingMode.HALF_EVEN);
+    /** Up to this magnitude, a double without a fraction is printed exactly. */
+    private static final double EXACT_MAX = 0x1p62;
 
     private Numbers() {}
 
@@ -121,21 +118,23 @@ public final class Numbers {
         return Text.bytes(Long.toString(value));
     }
 
-    /** Formats a double other than NaN like C's {@code %.17g}. */
+    /** Formats a double other than NaN with the fewest digits that identify it. */
     public static String formatDouble(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "inf" : "-inf";
         }
-        if (value == Math.rint(value) && Math.abs(value) < 1e17) {
+        if (value == Math.rint(value) && Math.abs(value) <= EXACT_MAX) {
             return Double.compare(value, -0.0) == 0 ? "-0" : Long.toString((long) value);
         }
-        BigDecimal rounded = new BigDecimal(value, SIGNIFICANT).stripTrailingZeros();
-        int exponent = rounded.precision() - rounded.scale() - 1;
-        if (exponent >= -4 && exponent < SIGNIFICANT.getPrecision()) {
-            return rounded.toPlainString();
+        BigDecimal shortest = BigDecimal.valueOf(value).stripTrailingZeros();
+        int exponent = shortest.precision() - shortest.scale() - 1;
+        // Redis omits the exponent for up to 7 appended zeros or 6 decimals, and if it is small.
+        if ((shortest.scale() >= -7 && shortest.scale() <= 6) || Math.abs(exponent) < 4) {
+            return shortest.toPlainString();
         }
-        return rounded.scaleByPowerOfTen(-exponent).toPlainString()
-                + String.format(Locale.ROOT, "e%+03d", exponent);
+        return shortest.scaleByPowerOfTen(-exponent).toPlainString()
+                + (exponent < 0 ? "e" : "e+")
+                + exponent;
     }
 
     /** Returns the value of a short text that has only digits, or -1 for any other text. */

@@ -142,11 +142,24 @@ final class Arguments {
                     key(chance(2) ? pick(FAMILIES) : placeholder);
             case "key" -> key(chance(50) ? pick(FAMILIES) : family);
             case "peer" -> key(chance(5) ? pick(FAMILIES) : family);
-            case "text", "lexical" -> place(placeholder + random.nextInt(3));
+            case "text", "lexical", "sketch", "geo", "border", "distances" ->
+                    place(placeholder + random.nextInt(3));
             case "numkeys" -> Integer.toString(keyCount = random.nextInt(1, 4));
             case "db" -> pick(DATABASES);
             case "member" -> member();
             case "value" -> value();
+            case "element" -> letters(random.nextInt(20), 256);
+            case "bits" ->
+                    pick(words("i u")) + (chance(50) ? between(1, 64) : pick(words("1 4 8 63 64")));
+            case "slot" -> (chance(30) ? "#" : "") + draw("offset");
+            case "operand" ->
+                    chance(50)
+                            ? draw("integer")
+                            : "" + (random.nextLong() >> random.nextInt(1, 64));
+            case "longitude" -> "" + Math.IEEEremainder(pick(List.of(0, 13, 180)) + scatter(), 360);
+            case "latitude" -> "" + (pick(List.of(0, 48, -67)) + scatter());
+            case "length" -> "" + Math.abs(50 * scatter());
+            case "unit" -> pick(words("m km km KM mi ft"));
             case "letters" -> letters(random.nextInt(30), 3);
             case "integer" -> chance(10) ? pick(EDGE_INTEGERS) : between(-20, 20);
             case "float" -> chance(20) ? pick(EDGE_FLOATS) : decimal();
@@ -224,6 +237,11 @@ final class Arguments {
         return chance(50)
                 ? between(-9, 9) + "." + between(0, 99)
                 : Double.toString(random.nextGaussian() * Math.pow(10, random.nextInt(-8, 20)));
+    }
+
+    /** Degrees, from the size of a house to that of a country. */
+    private double scatter() {
+        return random.nextDouble(-5, 5) * pick(List.of(1e-4, 0.05, 1.0, 1.0));
     }
 
     private String infinity() {

@@ -29,6 +29,7 @@ final class Comparison implements AutoCloseable {
         }
     }
 
+    private final Reference reference;
     private final Peer redis;
     private final Peer logkv;
     private final Deque<Request> history = new ArrayDeque<>();
@@ -40,10 +41,12 @@ final class Comparison implements AutoCloseable {
      * @param succeeded collects the names of the commands that reply without an error
      */
     Comparison(
+            Reference reference,
             InetSocketAddress redisAddress,
             InetSocketAddress logkvAddress,
             int protocol,
             Set<String> succeeded) {
+        this.reference = reference;
         this.succeeded = succeeded;
         redis = new Peer(redisAddress, protocol);
         logkv = new Peer(logkvAddress, protocol);
@@ -74,14 +77,10 @@ final class Comparison implements AutoCloseable {
         for (String database : Arguments.DATABASES.reversed()) {
             Object keys = run(List.of(Request.of("SELECT", database), Request.of("KEYS", "*")));
             for (String key : Oracle.leaves(keys)) {
+                compareValue(key);
                 run(
                         List.of(
                                 Request.of("PEXPIRETIME", key),
-                                Request.of("GET", key),
-                                Request.of("HGETALL", key),
-                                Request.of("LRANGE", key, "0", "-1"),
-                                Request.of("SMEMBERS", key),
-                                Request.of("ZRANGE", key, "0", "-1", "WITHSCORES"),
                                 Request.of("ZSCAN", key, "0"),
                                 Request.of("XINFO", "STREAM", key, "FULL", "COUNT", "0")));
             }
@@ -94,10 +93,31 @@ final class Comparison implements AutoCloseable {
         logkv.close();
     }
 
+    private void compareValue(String key) throws Mismatch {
+        Object fields =
+                run(
+                        List.of(
+                                Request.of("GET", key),
+                                Request.of("HGETALL", key),
+                                Request.of("LRANGE", key, "0", "-1"),
+                                Request.of("SMEMBERS", key),
+                                Request.of("ZRANGE", key, "0", "-1", "WITHSCORES"),
+                                Request.of("XRANGE", key, "-", "+"),
+                                Request.of("XINFO", "GROUPS", key),
+                                Request.of("HKEYS", key)));
+        if (reference == Reference.REDIS_8_8) {
+            run(List.of(Request.of("HPEXPIRETIME", key).withFields(Oracle.leaves(fields))));
+        }
+    }
+
     private void compare(Result expected, Result actual, Object previous) throws Mismatch {
         Request request = expected.request();
         if (!request.equals(actual.request())
-                || !Oracle.agree(request, expected.reply(), actual.reply(), previous)) {
+                || !Oracle.agree(
+                        request,
+                        reference.adapt(request, expected.reply()),
+                        reference.adapt(request, actual.reply()),
+                        previous)) {
             throw mismatch(request.name(), request, expected.reply(), actual.reply());
         }
         history.add(request);

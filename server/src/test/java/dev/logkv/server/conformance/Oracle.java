@@ -29,6 +29,9 @@ final class Oracle {
      */
     private static final Request CLEAR_ERRNO = Request.of("XRANGE", "no-key", "00", "+");
 
+    /** Errors for which LogKV has the text of Redis 7.0. */
+    private static final List<String> REWORDED = List.of("-ERR Unbalanced .*");
+
     private Oracle() {}
 
     /** Returns false if a request has unspecified effects, or meets a known difference. */
@@ -41,6 +44,12 @@ final class Oracle {
             case "XAUTOCLAIM" ->
                     IntStream.range(6, request.words().size())
                             .allMatch(i -> request.integer(i) < 1 << 20);
+            // Redis saturates at the wrong end for the lowest values.
+            case "BITFIELD" ->
+                    !request.has("SAT")
+                            || !request.has("SET")
+                            || request.words().stream().noneMatch(word -> word.matches("-\\d{19}"));
+
             case "BLMPOP", "BZMPOP" -> isPlainTimeout(request.word(1));
             case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX" ->
                     isPlainTimeout(request.words().getLast());
@@ -52,6 +61,9 @@ final class Oracle {
     static List<Request> probes(Request request) {
         String key = request.word(1);
         return switch (request.name()) {
+            // Redis does not tell WATCH if only a failed write has padded the string.
+            case "BITFIELD" ->
+                    request.has("FAIL") ? List.of(Request.of("APPEND", key, "")) : List.of();
             case "RANDOMKEY" -> List.of(Request.of("KEYS", "*"));
             case "SPOP", "SRANDMEMBER" -> List.of(Request.of("SMEMBERS", key));
             case "HRANDFIELD" ->
@@ -95,18 +107,34 @@ final class Oracle {
             return true;
         }
         if (isError(redis) || isError(logkv)) {
+            if (REWORDED.stream()
+                    .anyMatch(
+                            error ->
+                                    redis.toString().matches(error)
+                                            && logkv.toString().matches(error))) {
+                return true;
+            }
             // Redis echoes a name up to its first zero byte, and LogKV up to 128 bytes of it.
             return Stream.of(redis, logkv)
                             .allMatch(
                                     reply ->
                                             reply.toString()
                                                     .matches(
-                                                            "(?s)-(NOGROUP|ERR Unrecognized XCLAIM) .*"))
+                                                            "(?s)-(NOGROUP|ERR Unrecognized XCLAIM|ERR unknown argument:) .*"))
                     && request.words().stream()
                             .anyMatch(word -> word.length() > 128 || word.contains("\0"));
         }
-        if (request.name().matches("B?Z.*") && hasNegativeZero(redis, logkv, probe)) {
-            return agree(request, unsigned(redis), unsigned(logkv), unsigned(probe));
+        if (request.name().matches("B?Z.*")
+                && Stream.of(redis, logkv, probe)
+                        .anyMatch(reply -> !reply.equals(byValue(request, reply)))) {
+            return agree(
+                    request,
+                    byValue(request, redis),
+                    byValue(request, logkv),
+                    byValue(request, probe));
+        }
+        if (request.name().matches("GEO(SEARCH|RADIUS).*")) {
+            return agreeOnSearch(request, redis, logkv);
         }
         boolean sameShape = shape(redis).equals(shape(logkv));
         return switch (request.name()) {
@@ -114,12 +142,11 @@ final class Oracle {
                     sameShape && sorted(redis, 1).equals(sorted(logkv, 1));
             case "HGETALL" -> sameShape && sorted(redis, 2).equals(sorted(logkv, 2));
             case "SCAN", "SSCAN" -> agreeOnScan(request, redis, logkv, 1);
-            case "HSCAN" -> agreeOnScan(request, redis, logkv, 2);
-            case "ZSCAN" -> agreeOnScan(request, withScoresReformatted(redis), logkv, 2);
+            case "HSCAN", "ZSCAN" -> agreeOnScan(request, redis, logkv, 2);
             case "RANDOMKEY", "SPOP", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
                     sameShape && isSample(request, logkv, probe);
-            case "TTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
-            case "PTTL" -> sameShape && areClose(redis, logkv, 1000 * SKEW_SECONDS_MAX);
+            case "TTL", "HTTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
+            case "PTTL", "HPTTL" -> sameShape && areClose(redis, logkv, 1000 * SKEW_SECONDS_MAX);
             case "XINFO", "XPENDING" -> sameShape && agreeButForTimes(redis, logkv);
             case "OBJECT", "MEMORY" -> sameShape; // the values describe internals
             case "SORT", "SORT_RO" ->
@@ -180,7 +207,7 @@ final class Oracle {
             boolean isTime =
                     isPending
                             ? i == expected.size() - 2
-                            : field.equals("idle") || field.equals("seen-time");
+                            : field.matches("idle|inactive|seen-time|active-time");
             boolean agrees =
                     isTime
                             ? areClose(expected.get(i), actual.get(i), 1000 * SKEW_SECONDS_MAX)
@@ -201,30 +228,43 @@ final class Oracle {
     }
 
     private static boolean areClose(Object redis, Object logkv, long tolerance) {
+        if (redis instanceof Aggregate(_, List<Object> times)) {
+            List<String> others = leaves(logkv);
+            return IntStream.range(0, times.size())
+                    .allMatch(i -> areClose(times.get(i), others.get(i), tolerance));
+        }
         long first = Long.parseLong(redis.toString().substring(1));
         long second = Long.parseLong(logkv.toString().substring(1));
-        return first >= 0 && second >= 0 && Math.abs(first - second) <= tolerance;
+        return first == second
+                || (first >= 0 && second >= 0 && Math.abs(first - second) <= tolerance);
     }
 
-    private static boolean hasNegativeZero(Object... replies) {
-        return Stream.of(replies).anyMatch(reply -> !reply.equals(unsigned(reply)));
-    }
-
-    /** Whether Redis keeps the sign of a zero score depends on the encoding of the sorted set. */
-    private static Object unsigned(Object reply) {
+    /**
+     * Gives scores one notation. Redis's depends on its version and on the sorted set's encoding,
+     * as does the sign of a zero. The last digits of a distance depend on the C library.
+     */
+    private static Object byValue(Request request, Object reply) {
         if (reply instanceof Aggregate(char type, List<Object> elements)) {
-            return new Aggregate(type, elements.stream().map(Oracle::unsigned).toList());
+            return new Aggregate(type, elements.stream().map(e -> byValue(request, e)).toList());
         }
-        return reply.equals("-0") ? "0" : reply.equals(",-0") ? ",0" : reply;
+        String marker = reply.toString().startsWith(",") ? "," : "";
+        double score = Numbers.parseLenient(reply.toString().substring(marker.length()));
+        return Double.isNaN(score)
+                ? reply
+                : marker
+                        + ((request.word(1).startsWith("distances") ? (float) score : score) + 0.0);
     }
 
-    /** In a scan of a small sorted set, Redis prints integers above 10^17 without an exponent. */
-    private static Object withScoresReformatted(Object reply) {
-        var elements = new ArrayList<Object>(leaves(reply));
-        for (int i = 1; i < elements.size(); i += 2) {
-            elements.set(i, Numbers.formatDouble(Numbers.parseLenient(elements.get(i).toString())));
+    /** Hits may have any order unless they are sorted, and {@code ANY} may pick any of them. */
+    private static boolean agreeOnSearch(Request request, Object redis, Object logkv) {
+        if (!(redis instanceof Aggregate(_, List<Object> expected))
+                || !(logkv instanceof Aggregate(_, List<Object> actual))
+                || !shape(redis).equals(shape(logkv))) {
+            return false;
         }
-        return new Aggregate('*', elements);
+        return request.has("ANY")
+                || (Stream.of("ASC", "DESC", "COUNT").noneMatch(request::has)
+                        && actual.containsAll(expected));
     }
 
     /** Returns the nesting and the sizes of a reply, and whether it is null. */

@@ -102,7 +102,7 @@ class RedisAclTest {
     private void compareVerdicts(RespClient reference, RespClient client) {
         var mismatches = new TreeMap<String, String>();
         var verdicts = new TreeMap<String, Integer>();
-        var workload = new Workload(SEED);
+        var workload = new Workload(SEED, Reference.REDIS_7_0);
         for (int count = 0; count < REQUESTS; ) {
             var batch = new ArrayList<>(workload.next());
             batch.add(Request.of(pick(OTHERS).split(" ")));

@@ -13,10 +13,8 @@ import dev.logkv.server.testing.RespClient.Aggregate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,14 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisDifferentialTest {
     private static final long SEED = Long.getLong("logkv.redis.seed", 1);
     private static final long COMMANDS = Long.getLong("logkv.redis.commands", 1_000_000);
+    private static final String PROGRAM = System.getProperty("logkv.redis.server", "redis-server");
     private static final int SESSION_COMMANDS = 10_000;
 
-    /** The first mismatch of each command or event. The run resumes with empty databases. */
-    private final Map<String, String> mismatches = new LinkedHashMap<>();
+    /** The commands and events that differ. The run resumes with empty databases. */
+    private final Set<String> mismatches = new TreeSet<>();
 
-    private final Workload workload = new Workload(SEED);
     private final Set<String> succeeded = new TreeSet<>();
     private final MissingDisk disk = new MissingDisk();
+    private Reference reference;
+    private Workload workload;
     private long step;
 
     @TempDir private Path directory;
@@ -48,7 +48,9 @@ class RedisDifferentialTest {
     @Test
     void randomCommands_onBothServers_giveTheSameRepliesEventsAndData() throws IOException {
         int sessions = 0;
-        try (var redis = new RedisProcess(directory)) {
+        try (var redis = new RedisProcess(PROGRAM, directory)) {
+            reference = redis.reference();
+            workload = new Workload(SEED, reference);
             for (; step < COMMANDS; sessions++) {
                 try (LogKV store = open();
                         LogKVServer server = serve(store)) {
@@ -66,14 +68,15 @@ class RedisDifferentialTest {
         System.out.println(
                 String.format(
                         Locale.ROOT,
-                        "seed %d: %,d commands of %d kinds, %d restarts, %d kinds of mismatch",
+                        "%s, seed %d: %,d commands of %d kinds, %d restarts, %d kinds of mismatch",
+                        reference,
                         SEED,
                         step,
                         succeeded.size(),
                         sessions - 1,
                         mismatches.size()));
         assertThat(mismatches)
-                .withFailMessage(() -> String.join("\n", mismatches.values()))
+                .as("mismatches, of which the first of each kind is printed")
                 .isEmpty();
         try (LogKV store = open();
                 LogKVServer server = serve(store);
@@ -81,6 +84,7 @@ class RedisDifferentialTest {
             assertThat(dataCommands(client.send("COMMAND").readTree()))
                     .as("data commands, each of which needs a line in commands.txt")
                     .contains("get", "object|encoding")
+                    .filteredOn(name -> !workload.leavesOut(name))
                     .isSubsetOf(succeeded);
             deleteEachKey(client);
             assertThat(List.of("redis.keys", "redis.elements", "redis.scores", "redis.expiry"))
@@ -93,7 +97,7 @@ class RedisDifferentialTest {
         long end = Math.min(step + SESSION_COMMANDS, COMMANDS);
         while (step < end) {
             List<Request> batch = List.of();
-            try (var comparison = new Comparison(redis, logkv, protocol, succeeded)) {
+            try (var comparison = new Comparison(reference, redis, logkv, protocol, succeeded)) {
                 comparison.compareData();
                 while (step < end) {
                     batch = workload.next();
@@ -102,7 +106,9 @@ class RedisDifferentialTest {
                 }
                 comparison.compareData();
             } catch (Mismatch e) {
-                mismatches.putIfAbsent(e.subject, place(protocol) + e.getMessage());
+                if (mismatches.add(e.subject)) {
+                    System.out.println(place(protocol) + e.getMessage());
+                }
                 Stream.of(redis, logkv).forEach(RedisDifferentialTest::flushAll);
             } catch (RuntimeException e) {
                 throw new AssertionError(
@@ -149,7 +155,7 @@ class RedisDifferentialTest {
                                         row.get(2).toString().matches(".*\\+(readonly|write).*")
                                                 ? Stream.of(row.getFirst().toString())
                                                 : dataCommands(row.getLast()).stream())
-                        .filter(name -> !name.startsWith("kv.") && !name.startsWith("eval"))
+                        .filter(name -> !name.matches("(kv[.]|eval|fcall|function).*"))
                         .toList();
     }
 }

@@ -16,16 +16,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A {@code redis-server} 7.0 without persistence, on a free loopback port. */
+/** A {@code redis-server} without persistence, on a free loopback port. */
 public final class RedisProcess implements AutoCloseable {
     private final InetSocketAddress address =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     private final Process process;
+    private final Reference reference;
 
+    /** Starts the one on the PATH, which must be 7.0. */
     public RedisProcess(Path directory, String... options) throws IOException {
+        this(program("redis-server", "redis-server"), directory, options);
+        if (reference != Reference.REDIS_7_0) {
+            close();
+            throw new AssertionError("this test needs redis-server 7.0, not " + reference);
+        }
+    }
+
+    RedisProcess(String program, Path directory, String... options) throws IOException {
         var builder =
                 new ProcessBuilder(
-                        program("redis-server", "redis-server"),
+                        program,
                         "--bind",
                         address.getAddress().getHostAddress(),
                         "--port",
@@ -36,7 +46,7 @@ public final class RedisProcess implements AutoCloseable {
         builder.environment().put("LC_ALL", "C"); // SORT ALPHA follows the locale
         process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
         try {
-            awaitReady();
+            reference = awaitReady();
         } catch (IOException | AssertionError e) {
             close();
             throw e;
@@ -68,6 +78,10 @@ public final class RedisProcess implements AutoCloseable {
         return address;
     }
 
+    Reference reference() {
+        return reference;
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
@@ -76,7 +90,7 @@ public final class RedisProcess implements AutoCloseable {
     /**
      * Reads the log up to the end of startup. Redis logs too little afterwards to fill the pipe.
      */
-    private void awaitReady() throws IOException {
+    private Reference awaitReady() throws IOException {
         BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
         var log = new ArrayList<String>();
         String line = output.readLine();
@@ -84,8 +98,6 @@ public final class RedisProcess implements AutoCloseable {
             log.add(line);
         }
         assertThat(line).withFailMessage("redis-server did not start: %s", log).isNotNull();
-        assertThat(log)
-                .withFailMessage("the reference is redis-server 7.0, but this one logs %s", log)
-                .anyMatch(entry -> entry.contains("version=7.0."));
+        return Reference.of(log.toString());
     }
 }

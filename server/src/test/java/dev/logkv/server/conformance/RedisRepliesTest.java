@@ -46,6 +46,14 @@ class RedisRepliesTest {
     }
 
     @Test
+    void scores_haveTheShortestFormOfRedis72() {
+        server.run("ZADD z 1.1 a 1e-5 b 1e-7 c 1e17 d 1e22 e 12345.1234567 f");
+        server.expect(
+                "ZMSCORE z a b c d e f",
+                "[1.1, 0.00001, 1e-7, 100000000000000000, 1e+22, 1.23451234567e+4]");
+    }
+
+    @Test
     void sort_subnormalScore_isAnError() {
         server.run("RPUSH l 0 1e-307");
         server.expect("SORT l", "[0, 1e-307]");

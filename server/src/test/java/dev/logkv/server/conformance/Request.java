@@ -5,6 +5,7 @@ import dev.logkv.server.resp.Text;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A command and its arguments, with one character per byte. */
 record Request(List<String> words) {
@@ -13,6 +14,14 @@ record Request(List<String> words) {
 
     static Request of(String... words) {
         return new Request(List.of(words));
+    }
+
+    /** Returns this request followed by a block of fields. */
+    Request withFields(List<String> fields) {
+        return new Request(
+                Stream.of(words, List.of("FIELDS", "" + fields.size()), fields)
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     String name() {

@@ -1,17 +1,21 @@
 package dev.logkv.server.conformance;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * An endless, seeded sequence of pipelined batches whose effects do not depend on the clock, and
  * which neither block nor need much memory.
  */
 final class Workload {
-    private static final Set<String> TAKE_DURATION = Set.of("EXPIRE", "PEXPIRE", "SETEX", "PSETEX");
-    private static final Set<String> TAKE_TIME_OPTION = Set.of("SET", "GETEX");
+    private static final Set<String> TAKE_DURATION =
+            Set.of("EXPIRE", "PEXPIRE", "SETEX", "PSETEX", "HEXPIRE", "HPEXPIRE", "RESTORE");
+    private static final Set<String> TAKE_TIME_OPTION = Set.of("SET", "GETEX", "HSETEX", "HGETEX");
     private static final Set<String> BLOCKING_ON_LIST =
             Set.of("BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP");
     private static final Set<String> BLOCKING_ON_ZSET = Set.of("BZPOPMIN", "BZPOPMAX", "BZMPOP");
@@ -24,22 +28,37 @@ final class Workload {
     private record Row(Template template, boolean mutable, boolean rare) {}
 
     private final List<List<Row>> groups = new ArrayList<>();
+    private final Set<String> usedWords = new HashSet<>();
+    private final Set<String> otherWords = new HashSet<>();
+    private final Reference reference;
     private final Random random;
     private final Arguments arguments;
     private List<Row> focus = List.of();
     private long batches;
 
-    Workload(long seed) {
+    Workload(long seed, Reference reference) {
+        this.reference = reference;
         random = new Random(seed);
         arguments = new Arguments(random);
+        boolean covered = false;
         for (String line : Resources.lines("commands.txt")) {
-            if (line.startsWith("=")) {
+            boolean isHeading = line.startsWith("=");
+            covered = isHeading ? reference.coversGroup(line) : covered;
+            (covered ? usedWords : otherWords).addAll(List.of(line.split("\\W+")));
+            if (covered && isHeading) {
                 groups.add(new ArrayList<>());
-            } else {
+            } else if (covered) {
                 Template template = Template.parse(line.replaceFirst("^[!~]+", ""));
                 groups.getLast().add(new Row(template, !line.contains("!"), line.contains("~")));
             }
         }
+    }
+
+    /** Returns whether a command is compared only with another reference. */
+    boolean leavesOut(String command) {
+        List<String> words = List.of(command.toUpperCase(Locale.ROOT).split("\\|"));
+        return !reference.covers(new Request(words))
+                || (otherWords.containsAll(words) && !usedWords.containsAll(words));
     }
 
     /** Returns the next batch, which leaves no transaction open. */
@@ -68,7 +87,7 @@ final class Workload {
         return batch;
     }
 
-    private static void add(List<Request> batch, Request request, boolean inTransaction) {
+    private void add(List<Request> batch, Request request, boolean inTransaction) {
         String name = request.name();
         if (blocks(request) && !inTransaction) {
             String key = request.word(name.endsWith("MPOP") ? 3 : 1);
@@ -77,6 +96,7 @@ final class Workload {
                             ? Request.of("RPUSH", key, "1")
                             : Request.of("ZADD", key, "1", "1"));
         }
+        batch.addAll(reference.preparations(request));
         batch.addAll(Oracle.probes(request));
         batch.add(request);
         if (TAKE_DURATION.contains(name) || TAKE_TIME_OPTION.contains(name)) {
@@ -90,6 +110,16 @@ final class Workload {
      */
     private static void settleDeadline(List<Request> batch, Request request) {
         boolean relative = !durations(request).isEmpty();
+        if (request.name().startsWith("H")) {
+            if (relative) {
+                // Any of its words may be a field.
+                batch.add(Request.of("HPTTL", request.word(1)).withFields(request.words()));
+                batch.add(
+                        Request.of("HEXPIREAT", request.word(1), "" + Arguments.FAR_SECONDS, "XX")
+                                .withFields(request.words()));
+            }
+            return;
+        }
         if (relative || request.has("EXAT") || request.has("PXAT")) {
             batch.add(Request.of("PTTL", request.word(1)));
         }
@@ -113,6 +143,7 @@ final class Workload {
             }
             if ((inTransaction || !request.has("BLOCK"))
                     && isSafe(request)
+                    && reference.covers(request)
                     && Oracle.covers(request)) {
                 return request;
             }
@@ -129,6 +160,13 @@ final class Workload {
             case "SETBIT" -> second < 1 << 20 || second >= 1L << 32;
             case "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
                     second > -1000 || second == Long.MIN_VALUE;
+            case "BITFIELD", "BITFIELD_RO" ->
+                    IntStream.range(2, request.words().size())
+                            .noneMatch(
+                                    i ->
+                                            request.word(i).matches("[iu]\\d+")
+                                                    && request.word(i + 1)
+                                                            .matches("#-?\\d{7,}|\\d{7,10}"));
             case "XADD" -> !request.has("*");
             case "XCLAIM", "XAUTOCLAIM", "XPENDING" -> isSettled(request.integer(4));
             default -> durations(request).stream().allMatch(Workload::isSettled);

@@ -19,7 +19,7 @@ class ConnectionCommandsTest {
     @Test
     void hello_eachVersion_switchesTheProtocol() {
         String fields =
-                "[server, redis, version, 7.0.15, proto, :%s, id, "
+                "[server, redis, version, 7.2.11, proto, :%s, id, "
                         + server.run("CLIENT ID")
                         + ", mode, standalone, role, master, modules, []]";
         server.expect("HELLO", fields.replace("%s", "2"));

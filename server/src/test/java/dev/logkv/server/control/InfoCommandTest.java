@@ -44,7 +44,7 @@ class InfoCommandTest {
         List.of("SET a 1", "SET b 1 EX 9", "SELECT 3", "SET c 1").forEach(server::run);
         assertThat(server.run("INFO").lines())
                 .contains(
-                        "redis_version:7.0.15",
+                        "redis_version:7.2.11",
                         "tcp_port:" + server.server().address().getPort(),
                         "loading:0",
                         "maxmemory_policy:noeviction",

@@ -77,7 +77,8 @@ final class Search {
                         call.reserve((long) HIT_BYTES + hit.member().length);
                         best.add(hit);
                     } else if (comparator.compare(hit, best.element()) < 0) {
-                        call.reserve((long) hit.member().length - best.remove().member().length);
+                        call.keyspace().overlay().unreserve(best.remove().member().length);
+                        call.reserve(hit.member().length);
                         best.add(hit);
                     }
                 });

@@ -29,6 +29,11 @@ final class PendingEntries {
      */
     record Pending(StreamId id, long consumer, long deliveredMillis, long deliveries) {
 
+        /** Counts a delivery without overflow, since {@code RETRYCOUNT} may set any count. */
+        static long oneMore(long deliveries) {
+            return Math.max(deliveries, deliveries + 1);
+        }
+
         /** Returns the time since the last delivery, or 0 if the clock has gone back. */
         long idleMillis(long now) {
             return Math.max(0, now - deliveredMillis);

@@ -77,6 +77,7 @@ final class StreamClaims {
                         .takeWhile(Objects::nonNull)
                         .toList();
         StreamId last = parseOptions(IDS + ids.size());
+        consumer = group.join(call.argument(3));
         long writes = call.keyspace().overlay().writes();
         boolean advances = last.isAfter(group.lastId());
         if (advances) {
@@ -93,6 +94,7 @@ final class StreamClaims {
         if (advances || call.keyspace().overlay().writes() != writes) {
             group.save();
         }
+        group.recordAttempt(consumer, claimed > 0, claimed > 0);
     }
 
     /** Parses the options of {@code XCLAIM}, and returns its {@code LASTID}. */
@@ -138,6 +140,7 @@ final class StreamClaims {
      * stops before the limits for writes and replies.
      */
     private void claimFrom(StreamGroup group, StreamId from, long countMax) {
+        consumer = group.join(call.argument(3));
         var deleted = new ArrayList<StreamId>();
         long[] attempts = {countMax * ATTEMPTS_PER_ENTRY};
         StreamId[] cursor = {StreamId.MIN};
@@ -173,6 +176,7 @@ final class StreamClaims {
         if (claimed + deleted.size() > 0) {
             group.save();
         }
+        group.recordAttempt(consumer, claimed > 0, claimed > 0);
     }
 
     /**
@@ -191,10 +195,8 @@ final class StreamClaims {
         if (old != null && old.idleMillis(call.now()) < idleMin) {
             return true;
         }
-        if (consumer == StreamConsumers.NONE) {
-            consumer = group.activate(call.argument(3));
-        }
-        long counted = (old == null ? 1 : old.deliveries()) + (justIds ? 0 : 1);
+        long before = old == null ? 1 : old.deliveries();
+        long counted = justIds ? before : Pending.oneMore(before);
         group.pending()
                 .put(
                         old,

@@ -19,12 +19,16 @@ final class StreamConsumers {
     /** The number that no consumer has. */
     static final long NONE = 0;
 
+    /** The active time of a consumer that has never got an entry. */
+    static final long NEVER = -1;
+
     /**
      * The state of a consumer.
      *
-     * @param seenMillis when it last read or claimed entries, since the epoch
+     * @param seenMillis when it last tried to read or claim entries, since the epoch
+     * @param activeMillis when that last gave it a pending entry, or {@link #NEVER}
      */
-    record State(long number, long seenMillis, long pendingCount) {}
+    record State(long number, long seenMillis, long activeMillis, long pendingCount) {}
 
     private final Elements elements;
     private final long group;
@@ -76,7 +80,10 @@ final class StreamConsumers {
                 ByteBuffer.wrap(
                         Objects.requireNonNull(
                                 elements.get(stateKey(consumer)), "a consumer has no state"));
-        return new State(consumer, Varints.get(fields), Varints.get(fields));
+        long seen = Varints.get(fields);
+        long pending = Varints.get(fields);
+        return new State(
+                consumer, seen, fields.hasRemaining() ? Varints.get(fields) - 1 : seen, pending);
     }
 
     long create(byte[] name, long now) {
@@ -84,19 +91,17 @@ final class StreamConsumers {
         created++;
         elements.put(numberKey(name), Varints.encode(created));
         elements.put(nameKey(created), name);
-        elements.put(stateKey(created), Varints.encode(now, 0));
+        store(created, now, NEVER, 0);
         return created;
     }
 
-    void setSeen(long consumer, long now) {
-        elements.put(stateKey(consumer), Varints.encode(now, state(consumer).pendingCount()));
+    void setTimes(long consumer, long seenMillis, long activeMillis) {
+        store(consumer, seenMillis, activeMillis, state(consumer).pendingCount());
     }
 
     void addPending(long consumer, long more) {
         State state = state(consumer);
-        elements.put(
-                stateKey(consumer),
-                Varints.encode(state.seenMillis(), state.pendingCount() + more));
+        store(consumer, state.seenMillis(), state.activeMillis(), state.pendingCount() + more);
     }
 
     void delete(byte[] name, long consumer) {
@@ -104,6 +109,15 @@ final class StreamConsumers {
         elements.delete(numberKey(name));
         elements.delete(nameKey(consumer));
         elements.delete(stateKey(consumer));
+    }
+
+    /** The active time is optional and last, where earlier releases ignore it. */
+    private void store(long consumer, long seen, long active, long pending) {
+        elements.put(
+                stateKey(consumer),
+                active == seen
+                        ? Varints.encode(seen, pending)
+                        : Varints.encode(seen, pending, active + 1));
     }
 
     private byte[] numberKey(byte[] name) {

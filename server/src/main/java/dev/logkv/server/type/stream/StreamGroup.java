@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamGroup {
     private static final int ENCODED_BYTES_MAX = StreamId.BYTES + 6 * Varints.BYTES_MAX;
 
+    /** A consumer that polls in vain causes at most one commit in this time. */
+    private static final long SEEN_RESOLUTION_MILLIS = 100;
+
     private final StreamValue stream;
     private final Elements elements;
     private final byte[] key;
@@ -111,10 +114,12 @@ final class StreamGroup {
 
     /** Returns the number of entries that are new to the group, if it can be told. */
     OptionalLong lag() {
+        if (stream.length() == 0
+                || (stream.firstId().isAfter(lastId) && !stream.hasHolesFrom(lastId))) {
+            return OptionalLong.of(stream.length());
+        }
         long read =
-                stream.entriesAdded() != 0 && isCounted(lastId)
-                        ? entriesRead
-                        : stream.positionOf(lastId);
+                stream.entriesAdded() != 0 && isCounted() ? entriesRead : stream.positionOf(lastId);
         return read == StreamValue.UNKNOWN
                 ? OptionalLong.empty()
                 : OptionalLong.of(stream.entriesAdded() - read);
@@ -127,7 +132,7 @@ final class StreamGroup {
 
     /** Moves past the next new entry. */
     void advanceTo(StreamId id) {
-        if (isCounted(id)) {
+        if (isCounted()) {
             entriesRead++;
         } else if (stream.entriesAdded() != 0) {
             entriesRead = stream.positionOf(id);
@@ -135,14 +140,32 @@ final class StreamGroup {
         lastId = id;
     }
 
-    /** Returns a consumer's number and records that it is active. It is created if it is absent. */
-    long activate(byte[] name) {
+    /** Returns a consumer's number. If it is absent, it is created and the group is saved. */
+    long join(byte[] name) {
         long consumer = consumers.find(name);
         if (consumer == StreamConsumers.NONE) {
-            return createConsumer(name);
+            consumer = createConsumer(name);
+            save();
         }
-        consumers.setSeen(consumer, stream.item().keyspace().now());
         return consumer;
+    }
+
+    /**
+     * Records that a consumer has tried to read or claim. The group need not be saved for this.
+     *
+     * @param served whether it has got entries
+     * @param active whether those have become its pending entries
+     */
+    void recordAttempt(long consumer, boolean served, boolean active) {
+        long now = stream.item().keyspace().now();
+        if (active) {
+            consumers.setTimes(consumer, now, now);
+            return;
+        }
+        StreamConsumers.State state = consumers.state(consumer);
+        if (served || Math.abs(now - state.seenMillis()) >= SEEN_RESOLUTION_MILLIS) {
+            consumers.setTimes(consumer, now, state.activeMillis());
+        }
     }
 
     /** Adds a consumer that is absent, reports the event, and returns its number. */
@@ -176,9 +199,11 @@ final class StreamGroup {
         stream.removeGroup();
     }
 
-    /** Returns whether {@link #entriesRead} stays right when the entries from an id on are read. */
-    private boolean isCounted(StreamId from) {
-        return entriesRead != StreamValue.UNKNOWN && !stream.hasHolesFrom(from);
+    /** Returns whether {@link #entriesRead} stays right when the next entries are read. */
+    private boolean isCounted() {
+        return entriesRead != StreamValue.UNKNOWN
+                && !stream.firstId().isAfter(lastId)
+                && !stream.hasHolesFrom(lastId);
     }
 
     private static byte[] keyOf(byte[] name) {

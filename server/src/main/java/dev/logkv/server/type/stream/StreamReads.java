@@ -107,26 +107,36 @@ final class StreamReads {
         StreamGroup group = groupName == null ? null : group(stream, groupName);
         StreamId after = position(stream, call.argument(options.idIndex(index)));
         positions.add(after);
-        boolean readsHistory = group != null && !after.equals(NEW);
-        if (!readsHistory && !stream.hasEntryAfter(group == null ? after : group.lastId())) {
-            return false;
+        if (group != null) {
+            return readInGroup(group, after);
         }
+        boolean serves = stream.hasEntryAfter(after);
+        if (serves) {
+            writeName(item);
+            StreamCommands.writeEntries(reply, stream, after.next(), StreamId.MAX, false, countMax);
+        }
+        return serves;
+    }
+
+    private boolean readInGroup(StreamGroup group, StreamId after) {
+        long consumer = group.join(call.argument(options.groupIndex() + 1));
+        boolean readsNew = after.equals(NEW);
+        boolean serves = !readsNew || group.stream().hasEntryAfter(group.lastId());
+        group.recordAttempt(consumer, serves, serves && readsNew && !options.noAck());
+        if (serves) {
+            writeName(group.stream().item());
+            reply.countedArray(
+                    () -> readsNew ? deliver(group, consumer) : redeliver(group, consumer, after));
+            group.save();
+        }
+        return serves;
+    }
+
+    private void writeName(Item item) {
         if (!reply.isResp3()) {
             reply.array(2);
         }
         reply.bulk(item.name());
-        if (group == null) {
-            StreamCommands.writeEntries(reply, stream, after.next(), StreamId.MAX, false, countMax);
-        } else {
-            long consumer = group.activate(call.argument(options.groupIndex() + 1));
-            reply.countedArray(
-                    () ->
-                            readsHistory
-                                    ? redeliver(group, consumer, after)
-                                    : deliver(group, consumer));
-            group.save();
-        }
-        return true;
     }
 
     /** Stops before the limits, so that a read without a count can drain any backlog. */
@@ -167,7 +177,11 @@ final class StreamReads {
                         entry.writeTo(reply);
                         pending.put(
                                 old,
-                                new Pending(old.id(), consumer, call.now(), old.deliveries() + 1));
+                                new Pending(
+                                        old.id(),
+                                        consumer,
+                                        call.now(),
+                                        Pending.oneMore(old.deliveries())));
                     }
                     return ++count[0] < countMax;
                 });

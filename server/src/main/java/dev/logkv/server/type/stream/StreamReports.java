@@ -116,9 +116,10 @@ final class StreamReports {
         reply.array(consumers.count());
         consumers.forEach(
                 consumer -> {
-                    reply.map(4);
+                    reply.map(5);
                     name(consumers.name(consumer.number()));
                     field("seen-time", consumer.seenMillis());
+                    field("active-time", consumer.activeMillis());
                     field("pel-count", consumer.pendingCount());
                     pending(
                             visitor ->
@@ -173,10 +174,16 @@ final class StreamReports {
         reply.array(consumers.count());
         consumers.forEach(
                 consumer -> {
-                    reply.map(3);
+                    reply.map(4);
                     name(consumers.name(consumer.number()));
                     field("pending", consumer.pendingCount());
                     field("idle", Math.max(0, call.now() - consumer.seenMillis()));
+                    long active = consumer.activeMillis();
+                    field(
+                            "inactive",
+                            active == StreamConsumers.NEVER
+                                    ? -1
+                                    : Math.max(0, call.now() - active));
                 });
     }
 

@@ -34,10 +34,35 @@ class StreamGroupsTest {
                 XAUTOCLAIM s g b 100 0 COUNT 2 JUSTID => [4-0, [3-0], [2-0]]
                 XCLAIM s g a 0 4 IDLE 7 RETRYCOUNT 9 JUSTID => [4-0]
                 XPENDING s g - + 9 => [[1-0, b, :0, :2], [3-0, b, :0, :1], [4-0, a, :7, :9]]
-                XINFO CONSUMERS s g => [[name, a, pending, :1, idle, :0], [name, b, pending, :2, idle, :0]]
+                XINFO CONSUMERS s g => [[name, a, pending, :1, idle, :0, inactive, :0], [name, b, pending, :2, idle, :0, inactive, :0]]
                 XCLAIM s g a 0 4 IDLE => -ERR Unrecognized XCLAIM option 'IDLE'
                 XAUTOCLAIM s x a 0 0 => -NOGROUP No such key 's' or consumer group 'x'
                 """);
+    }
+
+    @Test
+    void consumer_thatGetsNothing_isSeenButNotActive() {
+        server.run("XGROUP CREATE s g 0 MKSTREAM");
+        RespClient blocked = server.block("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        server.expect("XINFO CONSUMERS s g", "[[name, c, pending, :0, idle, :0, inactive, :-1]]");
+        addAll(server, "s", 1);
+        blocked.read();
+        server.advance(500);
+        server.expect("XAUTOCLAIM s g c 1000 0", "[0-0, [], []]");
+        server.advance(7); // too soon for another write
+        server.expect("XREADGROUP GROUP g c STREAMS s >", "*nil");
+        server.restart();
+        server.expect("XINFO CONSUMERS s g", "[[name, c, pending, :1, idle, :7, inactive, :507]]");
+    }
+
+    @Test
+    void deliveries_atTheHighestCount_stayThere() {
+        addAll(server, "s", 1);
+        server.run("XGROUP CREATE s g 0");
+        server.run("XCLAIM s g c 0 1 FORCE RETRYCOUNT " + Long.MAX_VALUE);
+        server.run("XCLAIM s g c 0 1");
+        server.run("XREADGROUP GROUP g c STREAMS s 0");
+        server.expect("XPENDING s g - + 1", "[[1-0, c, :0, :" + Long.MAX_VALUE + "]]");
     }
 
     @Test
@@ -60,6 +85,16 @@ class StreamGroupsTest {
     }
 
     @Test
+    void lag_afterUnreadEntriesAreTrimmed_countsOnlyTheRest() {
+        addAll(server, "s", 5);
+        server.run("XGROUP CREATE s g 1 ENTRIESREAD 1");
+        server.run("XTRIM s MAXLEN 2");
+        assertThat(server.run("XINFO GROUPS s")).endsWith("lag, :2]]");
+        server.run("XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+        assertThat(server.run("XINFO GROUPS s")).endsWith("entries-read, :4, lag, :1]]");
+    }
+
+    @Test
     void info_withNamesLongerThanAStoreKey_reportsThemInFull() {
         String group = "g".repeat(70_000);
         String consumer = "c".repeat(70_000);
@@ -79,7 +114,7 @@ class StreamGroupsTest {
                         max-deleted-entry-id, 0-0, entries-added, :1, recorded-first-entry-id, 1-0, \
                         entries, [[1-0, [f, 1]]], groups, [[name, G, last-delivered-id, 1-0, \
                         entries-read, :1, lag, :0, pel-count, :1, pending, [[1-0, C, :NOW, :1]], \
-                        consumers, [[name, C, seen-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]""");
+                        consumers, [[name, C, seen-time, :NOW, active-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]""");
         assertThat(client.call("XGROUP", "DESTROY", "s", group + "x")).isEqualTo(":0");
         assertThat(client.call("XGROUP", "DESTROY", "s", group)).isEqualTo(":1");
         assertThat(server.elements()).isEqualTo(1);

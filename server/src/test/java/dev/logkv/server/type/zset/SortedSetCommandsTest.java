@@ -26,7 +26,7 @@ class SortedSetCommandsTest {
                 ZADD k NX 5 a 3 c => :1
                 ZADD k GT CH 0 a 4 b 9 d => :2
                 ZADD k LT XX CH 0 a 5 b 1 e => :1
-                ZADD k INCR 0.1 a => 0.10000000000000001
+                ZADD k INCR 0.1 a => 0.1
                 ZADD k INCR GT -1 a => nil
                 ZINCRBY k inf d => inf
                 ZINCRBY k -inf d => -ERR resulting score is not a number (NaN)

@@ -1,0 +1,89 @@
+package dev.logkv.server.conformance;
+
+import dev.logkv.server.testing.RespClient.Aggregate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The version of Redis that LogKV is compared with, and how that version differs from 7.2. */
+enum Reference {
+    REDIS_7_0("7.0"),
+    REDIS_7_2("7.2"),
+    /** Only for the commands that are newer than 7.2. */
+    REDIS_8_8("8.8");
+
+    private static final Set<String> FIELDS_OF_7_2 =
+            Set.of("inactive", "active-time", "entries-read", "lag");
+
+    private final String version;
+
+    Reference(String version) {
+        this.version = version;
+    }
+
+    /** Returns the version that has written a log. */
+    static Reference of(String log) {
+        return Stream.of(values())
+                .filter(reference -> log.contains("version=" + reference.version + "."))
+                .findAny()
+                .orElseThrow(
+                        () ->
+                                new AssertionError(
+                                        "the reference is Redis 7.0, 7.2 or 8.8, but this one logs "
+                                                + log));
+    }
+
+    /** Returns whether it is the reference for the group of commands with a heading. */
+    boolean coversGroup(String heading) {
+        return heading.endsWith("(8.8)") == (this == REDIS_8_8);
+    }
+
+    boolean covers(Request request) {
+        return switch (request.name()) {
+            case "ZRANK", "ZREVRANK" -> this != REDIS_7_0 || request.words().size() <= 3;
+            // 7.2 refuses an id before a deleted entry's.
+            case "XSETID" -> this == REDIS_7_0;
+            // 7.2 truncates the index of a short list.
+            case "LSET" -> this == REDIS_7_0 || request.integer(2) == (int) request.integer(2);
+            default -> true;
+        };
+    }
+
+    /** Creates a request's consumer beforehand, which 7.0 does only if there are entries for it. */
+    List<Request> preparations(Request request) {
+        if (this != REDIS_7_0 || !request.name().matches("XREADGROUP|X(AUTO)?CLAIM")) {
+            return List.of();
+        }
+        return request.words().stream()
+                .skip(1)
+                .filter(word -> !word.matches("[A-Z]+|[-\\d]+"))
+                .map(
+                        key ->
+                                Request.of(
+                                        "XGROUP",
+                                        "CREATECONSUMER",
+                                        key,
+                                        request.word(2),
+                                        request.word(3)))
+                .toList();
+    }
+
+    /** Removes from a reply the fields that 7.2 has added or corrected. */
+    Object adapt(Request request, Object reply) {
+        if (this != REDIS_7_0
+                || !request.name().equals("XINFO")
+                || !(reply instanceof Aggregate(char type, List<Object> elements))) {
+            return reply;
+        }
+        var kept = new ArrayList<Object>();
+        for (int i = 0; i < elements.size(); i++) {
+            if (elements.get(i) instanceof String name && FIELDS_OF_7_2.contains(name)) {
+                i++;
+            } else {
+                kept.add(adapt(request, elements.get(i)));
+            }
+        }
+        return new Aggregate(type, kept);
+    }
+}
