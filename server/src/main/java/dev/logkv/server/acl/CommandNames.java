@@ -3,6 +3,7 @@ package dev.logkv.server.acl;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,13 +35,47 @@ public final class CommandNames {
             object|idletime script|debug
             """;
 
+    /** The commands that Redis 7.2 to 8.8 and Valkey 7.2 to 9.1 have added. */
+    private static final String OF_LATER_SERVERS =
+            """
+            arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen
+            armget armset arnext arop arring arscan arseek arset clusterscan delex delifeq digest
+            hexpire hexpireat hexpiretime hgetdel hgetex hpersist hpexpire hpexpireat hpexpiretime
+            hpttl hsetex httl increx msetex trimslots vadd vcard vdim vemb vgetattr vinfo vismember
+            vlinks vrandmember vrange vrem vsetattr vsim waitaof xackdel xcfgset xdelex xidmprecord
+            xnack client|capa client|import-source client|no-touch cluster|cancelslotmigrations
+            cluster|flushslot cluster|getslotmigrations cluster|migrateslots cluster|migration
+            cluster|myshardid cluster|slot-stats cluster|syncslots commandlog|get commandlog|help
+            commandlog|len commandlog|reset hotkeys|get hotkeys|help hotkeys|reset hotkeys|start
+            hotkeys|stop script|show
+            """;
+
+    /** The commands of the modules that Redis 8 and Valkey's bundle include. */
+    private static final Pattern OF_MODULES =
+            Pattern.compile("(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\\.[\\w.|-]+");
+
+    /** The categories of those servers and modules in which this server has no command. */
+    private static final Set<String> EMPTY_CATEGORIES =
+            Set.of(
+                    "@array",
+                    "@bloom",
+                    "@cms",
+                    "@cuckoo",
+                    "@json",
+                    "@search",
+                    "@tdigest",
+                    "@timeseries",
+                    "@topk");
+
     private final Set<String> all;
     private final Set<String> containers;
 
     /** Takes the names of the server's own commands and subcommands. */
     public CommandNames(Collection<String> declared) {
         all =
-                Stream.concat(declared.stream(), Stream.of(OF_REDIS.strip().split("\\s+")))
+                Stream.concat(
+                                declared.stream(),
+                                Stream.of((OF_REDIS + OF_LATER_SERVERS).strip().split("\\s+")))
                         .collect(Collectors.toUnmodifiableSet());
         containers =
                 all.stream()
@@ -49,9 +84,23 @@ public final class CommandNames {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Returns whether a name in lower case is on the lists of other servers' commands. */
+    public static boolean isOfAnotherServer(String name) {
+        return NONE.contains(name);
+    }
+
+    /**
+     * Returns whether a name, with its {@code @}, is that of a category that covers nothing here.
+     */
+    static boolean isEmptyCategory(String name) {
+        return EMPTY_CATEGORIES.contains(name);
+    }
+
     /** Returns whether a name in lower case is a command's or a subcommand's. */
     boolean contains(String name) {
-        return all.contains(name) || containers.contains(name);
+        return all.contains(name)
+                || containers.contains(name)
+                || OF_MODULES.matcher(name).matches();
     }
 
     /** Returns whether a name is that of a command without subcommands, a bar and an argument. */

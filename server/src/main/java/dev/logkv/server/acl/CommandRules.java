@@ -44,6 +44,7 @@ final class CommandRules {
             rules.clear();
             allowsOthers = allows;
         } else if (category != null
+                || CommandNames.isEmptyCategory(name)
                 || names.contains(name)
                 || (allows && names.isWithArgument(name))) {
             rules.add(new Rule(allows, name, category));

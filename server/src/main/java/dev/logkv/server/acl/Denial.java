@@ -5,7 +5,8 @@ import java.util.Locale;
 /**
  * Why a user may not do something.
  *
- * @param object the command's name, or the start of the key's, bucket's or channel's
+ * @param object the command's name, the database's number, or the start of the key's, bucket's or
+ *     channel's
  * @param index the position of that name among those of the request
  */
 public record Denial(Reason reason, String object, int index) {
@@ -13,6 +14,7 @@ public record Denial(Reason reason, String object, int index) {
     /** Of several selectors' reasons, the later one is reported. */
     public enum Reason {
         COMMAND,
+        DATABASE,
         KEY,
         BUCKET,
         CHANNEL,
@@ -31,6 +33,9 @@ public record Denial(Reason reason, String object, int index) {
 
     /** Returns the error for a request. */
     public String reply() {
+        if (reason == Reason.DATABASE) {
+            return "NOPERM No permissions to access database";
+        }
         return "NOPERM this user has no permissions to "
                 + (reason == Reason.COMMAND
                         ? "run the '" + object + "' command"
@@ -42,6 +47,7 @@ public record Denial(Reason reason, String object, int index) {
         return "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. This command is no longer allowed for the following reason: no permission to "
                 + switch (reason) {
                     case COMMAND, AUTH -> "execute the command or subcommand";
+                    case DATABASE -> "access the database";
                     case KEY, BUCKET -> "touch the specified " + reason.label() + "s";
                     case CHANNEL -> "access one of the channels used as arguments";
                 };
@@ -52,6 +58,7 @@ public record Denial(Reason reason, String object, int index) {
         return "ERR The user executing the script can't "
                 + switch (reason) {
                     case COMMAND, AUTH -> "run this command or subcommand";
+                    case DATABASE -> "access this database";
                     case KEY, BUCKET ->
                             "access at least one of the "
                                     + reason.label()

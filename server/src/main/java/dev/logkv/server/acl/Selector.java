@@ -17,14 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands, and the keys, buckets and channels on which they may work. It is immutable once its
- * user is complete.
+ * Commands, and the databases, keys, buckets and channels on which they may work. It is immutable
+ * once its user is complete.
  */
 public final class Selector {
     private static final Pattern KEY_RULE =
             Pattern.compile("(bucket)?(?:%(R|W|RW|WR))?~(.*)", Pattern.CASE_INSENSITIVE);
 
     private final CommandRules commands = new CommandRules();
+    private final DatabaseRules databases = new DatabaseRules();
     private final Patterns keys = new Patterns();
     private final Patterns buckets = new Patterns();
     private final Patterns channels = new Patterns();
@@ -37,6 +38,9 @@ public final class Selector {
         fields.put("commands", commands.describe());
         fields.put("keys", keys.describe("", '~'));
         fields.put("channels", channels.describe("", '&'));
+        if (!databases.grantsAll()) {
+            fields.put("databases", databases.describe());
+        }
         return fields;
     }
 
@@ -65,7 +69,7 @@ public final class Selector {
             case String word when word.startsWith("&") ->
                     channels.add(rule.substring(1), Permission.READ_WRITE);
             default -> {
-                return applyKeyRule(rule);
+                return databases.apply(rule.toLowerCase(Locale.ROOT)) || applyKeyRule(rule);
             }
         }
         return true;
@@ -73,15 +77,20 @@ public final class Selector {
 
     boolean allowsEverything() {
         return commands.allowsAll()
+                && databases.grantsAll()
                 && keys.grantsAll()
                 && buckets.grantsAll()
                 && channels.grantsAll();
     }
 
     /** Returns why a request is denied, or null. */
-    @Nullable Denial check(Command command, byte[][] request) {
+    @Nullable Denial check(Command command, byte[][] request, int database) {
         if (!commands.allows(command, request)) {
             return new Denial(Denial.Reason.COMMAND, command.name(), 0);
+        }
+        Denial ofDatabase = databases.check(command, request, database);
+        if (ofDatabase != null) {
+            return ofDatabase;
         }
         Access access = command.access();
         return switch (access.resource()) {
@@ -111,6 +120,7 @@ public final class Selector {
                         bucketRules(),
                         channels.grantsAll() ? "" : "resetchannels",
                         channels.describe("", '&'),
+                        databases.describe(),
                         commands.describe())
                 .filter(rules -> !rules.isEmpty())
                 .collect(Collectors.joining(" "));

@@ -73,15 +73,16 @@ public final class User {
     /**
      * Returns why a request with a valid arity is denied, or null if any selector allows it.
      *
+     * @param database the selected one
      * @throws CommandException if its keys must be checked, but cannot be found
      */
-    public @Nullable Denial check(Command command, byte[][] request) {
+    public @Nullable Denial check(Command command, byte[][] request, int database) {
         if (unrestricted) {
             return null;
         }
         Denial reported = null;
         for (Selector selector : selectors) {
-            Denial denial = selector.check(command, request);
+            Denial denial = selector.check(command, request, database);
             if (denial == null) {
                 return null;
             }
@@ -93,11 +94,11 @@ public final class User {
     }
 
     /** Returns whether a request may read keys that it does not name. */
-    public boolean mayReadAllKeys(Command command, byte[][] request) {
+    public boolean mayReadAllKeys(Command command, byte[][] request, int database) {
         return any(
                 selector ->
                         selector.keys().grantsOnAll(Permission.READ)
-                                && selector.check(command, request) == null);
+                                && selector.check(command, request, database) == null);
     }
 
     public boolean maySeeKey(byte[] key) {

@@ -22,6 +22,7 @@ public final class Command {
     private final Set<Category> categories;
     private final boolean isRepeatable;
     private final Access access;
+    private final NamedDatabases databases;
     private final Route route;
     private final Predicate<byte[][]> blockOption;
     private final Consumer<Call> handler;
@@ -44,6 +45,7 @@ public final class Command {
                         || (flags.contains(Flag.IN_SCRIPTS)
                                 && !flags.contains(Flag.REPORTS_STATISTICS));
         access = row.access;
+        databases = row.databases;
         route = row.route;
         blockOption = row.blockOption;
     }
@@ -61,6 +63,10 @@ public final class Command {
     /** Returns the number of arguments including the name; if negative, the negated minimum. */
     public int arity() {
         return arity;
+    }
+
+    public NamedDatabases databases() {
+        return databases;
     }
 
     /** Returns the arguments after the name, in the notation of Redis's documentation. */

@@ -26,6 +26,7 @@ public final class Row {
     final EnumSet<Flag> flags = EnumSet.noneOf(Flag.class);
     Set<Category> subjects = Set.of();
     Access access = Access.NONE;
+    NamedDatabases databases = NamedDatabases.NONE;
     Route route = Route.BY_KEYS;
     Predicate<byte[][]> blockOption = _ -> false;
 
@@ -128,6 +129,12 @@ public final class Row {
     /** Declares the ACL categories that take the place of its group's. */
     public Row about(Category... categories) {
         subjects = Set.of(categories);
+        return this;
+    }
+
+    /** Declares that it uses other databases than the selected one. */
+    public Row inDatabases(NamedDatabases named) {
+        databases = named;
         return this;
     }
 

@@ -17,7 +17,7 @@ public interface ClientCaller extends Caller {
     @Override
     default boolean mayReadAllKeys(Command command, byte[][] request) {
         User user = client().session().user();
-        return user != null && user.mayReadAllKeys(command, request);
+        return user != null && user.mayReadAllKeys(command, request, database());
     }
 
     @Override

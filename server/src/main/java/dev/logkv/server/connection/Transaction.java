@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.resp.RequestParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,9 @@ public final class Transaction {
     private final List<Queued> queue = new ArrayList<>();
     private long bytes;
     private boolean failed;
+
+    /** The database that the queued commands select last, or -1. */
+    private int selected = -1;
 
     Transaction() {}
 
@@ -31,10 +35,18 @@ public final class Transaction {
         return bytes;
     }
 
+    /** Returns the database in which the next queued command will run. */
+    public int databaseAfter(int initial) {
+        return selected < 0 ? initial : selected;
+    }
+
     public void add(Command command, byte[][] request) {
         if (!failed) {
             queue.add(new Queued(command, request));
             bytes += RequestParser.heapBytes(request);
+            if (command.has(Flag.SELECTS_DATABASE)) {
+                selected = command.databases().of(request).findFirst().orElse(selected);
+            }
         }
     }
 

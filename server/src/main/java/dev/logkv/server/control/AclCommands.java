@@ -92,7 +92,7 @@ public final class AclCommands {
             return;
         }
         List<Selector> selectors = user.selectors();
-        reply.map(7);
+        reply.map(4L + selectors.getFirst().fields().size());
         reply.bulk("flags");
         reply.set(user.flags().size());
         user.flags().forEach(reply::bulk);
@@ -102,7 +102,7 @@ public final class AclCommands {
         reply.bulk("selectors");
         reply.array(selectors.size() - 1L);
         for (Selector selector : selectors.subList(1, selectors.size())) {
-            reply.map(4);
+            reply.map(1L + selector.fields().size());
             selector.fields().forEach((name, rules) -> writeField(reply, name, rules));
             writeField(reply, "buckets", selector.bucketRules());
         }
@@ -141,7 +141,7 @@ public final class AclCommands {
             throw new CommandException("ERR Command '" + Text.excerpt(request[0]) + "' not found");
         }
         CommandTable.checkArity(command, request);
-        Denial denial = user.check(command, request);
+        Denial denial = user.check(command, request, call.caller().database());
         if (denial == null) {
             call.reply().ok();
         } else {

@@ -14,6 +14,7 @@ import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
@@ -58,6 +59,7 @@ public final class ConnectionCommands {
         group.connection("select", 2, "index")
                 .noKeys()
                 .ordinary(FAST, IN_SCRIPTS, NEEDS_SESSION, SELECTS_DATABASE)
+                .inDatabases(NamedDatabases.at(1))
                 .runs(ConnectionCommands::select);
         group.connection("ping", -1, "[message]")
                 .noKeys()

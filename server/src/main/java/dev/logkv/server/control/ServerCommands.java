@@ -122,7 +122,9 @@ public final class ServerCommands {
         byte[][] request = call.request();
         Execution.of(call)
                 .afterCommit(
-                        () -> monitors.add(client, user -> user.check(command, request) == null));
+                        () ->
+                                monitors.add(
+                                        client, user -> user.check(command, request, 0) == null));
         client.session().setMonitoring(true);
         call.reply().ok();
     }

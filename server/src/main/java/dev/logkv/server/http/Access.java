@@ -86,7 +86,7 @@ public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
 
     private boolean mayRun(User user, String command) {
         byte[][] request = Stream.of(command.split(" ")).map(Text::bytes).toArray(byte[][]::new);
-        return user.check(commands.find(request), request) == null;
+        return user.check(commands.find(request), request, 0) == null;
     }
 
     /** Returns the user of an Authorization header, or null if it does not authenticate one. */

@@ -84,7 +84,9 @@ final class Prefetch {
 
     private void addChecked(Command command, byte[][] arguments) {
         User user = client.session().user();
-        if (user == null || reads.size() >= readsMax || user.check(command, arguments) != null) {
+        if (user == null
+                || reads.size() >= readsMax
+                || user.check(command, arguments, database) != null) {
             return;
         }
         if (command.has(Flag.SELECTS_DATABASE)) {

@@ -53,7 +53,7 @@ record Step(
 
     @Override
     public boolean mayReadAllKeys(Command asking, byte[][] request) {
-        return user != null && user.mayReadAllKeys(asking, request);
+        return user != null && user.mayReadAllKeys(asking, request, database);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.connection.Transport;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.resp.CommandException;
@@ -104,7 +105,12 @@ public final class Acl {
             }
             return;
         }
-        Denial denial = user.check(command, request);
+        int database = client.session().database();
+        Transaction transaction = client.session().transaction();
+        if (transaction != null && origin == Origin.REQUEST) {
+            database = transaction.databaseAfter(database);
+        }
+        Denial denial = user.check(command, request, database);
         if (denial != null) {
             recorder.execute(recordOf(client, denial, origin, user.name()));
             throw new CommandException(

@@ -92,7 +92,9 @@ final class ScriptInvocation implements Interpreter.Invocation {
                             rules.find(
                                     request, "ERR Invalid command passed to redis.acl_check_cmd()");
                     User user = execution.client().session().user();
-                    replies.integer(user != null && user.check(command, request) == null);
+                    replies.integer(
+                            user != null
+                                    && user.check(command, request, execution.database()) == null);
                 });
     }
 

@@ -104,6 +104,9 @@ class AclFileTest {
                 user a -@dangrous => '-@dangrous' names no category
                 user a -select|0 => can only be allowed
                 user a %X~k => not a known rule
+                user a db=1, => not a known rule
+                user a db=-1 => not a known rule
+                user a -config.set => '-config.set' names no command
                 user a (+get ~k => lacks its closing parenthesis
                 user a (+get (+set)) => is in a selector
                 user a ~k\u00a0-flushall => the invisible character U+00A0

@@ -6,6 +6,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.command.ScanOptions;
@@ -47,11 +48,13 @@ final class DatabaseCommands {
                 .allKeys()
                 .dangerous()
                 .about(Category.KEYSPACE)
+                .inDatabases(NamedDatabases.ALL)
                 .runs(call -> flush(call, 0, call.keyspace().databaseCount()));
         group.write("swapdb", 3, "index1 index2")
                 .noKeys()
                 .dangerous(FAST)
                 .about(Category.KEYSPACE)
+                .inDatabases(NamedDatabases.at(1, 2))
                 .runs(DatabaseCommands::swap);
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
@@ -72,8 +73,13 @@ public final class KeyCommands {
         group.grow("copy", -3, "source destination [DB destination-db] [REPLACE]")
                 .keys(KeyPositions.FIRST_TWO, READ, WRITE)
                 .ordinary()
+                .inDatabases(NamedDatabases.after("DB", 3))
                 .runs(KeyCommands::copy);
-        group.grow("move", 3, "key db").key(READ_WRITE).ordinary(FAST).runs(KeyCommands::move);
+        group.grow("move", 3, "key db")
+                .key(READ_WRITE)
+                .ordinary(FAST)
+                .inDatabases(NamedDatabases.at(2))
+                .runs(KeyCommands::move);
         group.read("object|encoding", 3, "key")
                 .keys(KeyPositions.SECOND, ANY)
                 .ordinary()
