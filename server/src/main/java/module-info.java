@@ -11,6 +11,7 @@ module dev.logkv.server {
     requires io.netty.handler;
     requires io.netty.transport;
     requires jdk.management; // for Micrometer's JVM metrics
+    requires jdk.net; // for the times of TCP keepalive
     requires micrometer.registry.prometheus;
     requires tools.jackson.core;
     requires static org.jspecify;

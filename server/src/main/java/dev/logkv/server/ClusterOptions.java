@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.spi.NodeSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ record ClusterOptions(
         @Nullable String lostCluster,
         @Nullable Integer raftPort,
         @Nullable NodeName advertised,
-        NodeSettings.@Nullable Credentials credentials,
+        @Nullable TlsFiles tls,
         List<NodeName> peers,
         int peerShards,
         NodeSettings.Policy policy,
@@ -51,6 +52,10 @@ record ClusterOptions(
         }
     }
 
+    NodeSettings.@Nullable Credentials credentials() {
+        return tls == null ? null : tls.renewable();
+    }
+
     boolean foundsOrJoins() {
         return shards != null || member != null || lostCluster != null || !peers.isEmpty();
     }
@@ -58,7 +63,7 @@ record ClusterOptions(
     boolean describesNode() {
         return raftPort != null
                 || advertised != null
-                || credentials != null
+                || tls != null
                 || sentinelName != null
                 || !policy.equals(NodeSettings.Policy.DEFAULT);
     }

@@ -57,7 +57,8 @@ final class Core {
                         ? null
                         : new Scripts(
                                 interpreter,
-                                new ScriptRules(commands, node.cluster()),
+                                new ScriptRules(
+                                        commands, node.cluster(), node.statistics().unsupported()),
                                 node.pubSub(),
                                 node.statistics(),
                                 node.failures(),

@@ -6,10 +6,13 @@ import dev.logkv.server.control.Deployment;
 import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.LocalBackend;
+import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.SocketTransport;
+import dev.logkv.server.net.Tls;
+import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
@@ -20,6 +23,8 @@ import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -62,6 +67,7 @@ public final class LogKVServer implements AutoCloseable {
     private final @Nullable Cluster cluster;
     private final Core core;
     private final Listener listener;
+    private final CertificateWatch certificates;
     private final Compactions compactions;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
@@ -78,6 +84,7 @@ public final class LogKVServer implements AutoCloseable {
         this.cluster = cluster;
         this.store = store;
         this.ownsStore = ownsStore;
+        certificates = watchCertificates(options, cluster);
         loop = EventLoops.start("logkv-server");
         if (store != null && !SERVED.add(store)) {
             EventLoops.stop(loop);
@@ -93,6 +100,7 @@ public final class LogKVServer implements AutoCloseable {
                             options.limits(),
                             options.clock(),
                             options.users());
+            node.clients().setKeepAliveSeconds(options.ports().keepAliveSeconds());
             node.pubSub().setNotifications(options.notifications());
             Backend home =
                     store == null
@@ -111,7 +119,7 @@ public final class LogKVServer implements AutoCloseable {
                             sockets,
                             options.address(),
                             options.tls(),
-                            node.clients()::countMax,
+                            node.clients(),
                             core::connect);
             begin(options);
         } catch (RuntimeException | Error e) {
@@ -120,10 +128,30 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
+    /** Uses the system's clock, as the peers do, and not the one by which keys expire. */
+    private static CertificateWatch watchCertificates(
+            ServerOptions options, @Nullable Cluster cluster) {
+        var watched = new ArrayList<CertificateWatch.Watched>();
+        Tls tls = options.tls();
+        if (tls != null) {
+            watched.add(new CertificateWatch.Watched("server", tls.files(), _ -> {}));
+        }
+        TlsFiles ofNode = options.cluster().tls();
+        if (ofNode != null && cluster != null) {
+            watched.add(
+                    new CertificateWatch.Watched(
+                            "cluster",
+                            ofNode,
+                            renewed -> NodeCertificate.checkRenewed(renewed, cluster.topology())));
+        }
+        return new CertificateWatch(watched, InstantSource.system());
+    }
+
     /**
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
     private void begin(ServerOptions options) {
+        Optional.ofNullable(options.ports().unixSocket()).ifPresent(listener::listenAlso);
         Node node = core.node();
         var deployment =
                 new Deployment(
@@ -133,6 +161,7 @@ public final class LogKVServer implements AutoCloseable {
                         options.durability(),
                         listener::address,
                         options.ports().ioThreads(),
+                        options.ports().settings(),
                         compactions);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
@@ -141,6 +170,7 @@ public final class LogKVServer implements AutoCloseable {
                         : new HttpPort(
                                 httpAddress,
                                 options.tls(),
+                                certificates,
                                 options.httpAccess(node.acl(), core.commands()),
                                 deployment,
                                 node.statistics(),
@@ -151,6 +181,7 @@ public final class LogKVServer implements AutoCloseable {
             core.shutdown().enable(() -> ended.complete(true));
         }
         core.start();
+        certificates.start();
         listener.startAccepting();
         if (port != null) {
             port.start(loop);
@@ -361,6 +392,7 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     private void release() {
+        certificates.close();
         sockets.stop();
         EventLoops.stop(loop);
         Optional.ofNullable(core).ifPresent(Core::close); // null if the start has failed early

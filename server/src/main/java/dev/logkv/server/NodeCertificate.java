@@ -1,5 +1,6 @@
 package dev.logkv.server;
 
+import dev.logkv.server.spi.Topology;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -42,6 +43,14 @@ final class NodeCertificate {
         } catch (CertificateParsingException e) {
             throw new IllegalArgumentException(
                     "the cluster certificate is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Checks a running node's new certificate for the host that its cluster has recorded. */
+    static void checkRenewed(X509Certificate certificate, Topology topology) {
+        Topology.Member self = topology.member(topology.self());
+        if (self != null) {
+            check(certificate, self.address().host());
         }
     }
 

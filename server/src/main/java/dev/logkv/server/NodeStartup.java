@@ -7,6 +7,7 @@ import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.ErrorReply;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
+import dev.logkv.server.net.TlsIdentity;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
@@ -302,11 +303,12 @@ final class NodeStartup {
             return null;
         }
         var trusted = new ArrayList<>(ClientTls.publicAuthorities());
-        trusted.addAll(tls.identity().chain());
-        trusted.addAll(tls.authorities());
+        NodeSettings.Credentials own = tls.files().current();
+        trusted.addAll(own.chain());
+        trusted.addAll(own.authorities());
         if (given.credentials() != null) {
             trusted.addAll(given.credentials().authorities());
         }
-        return new ClientTls(tls.identity(), trusted);
+        return new ClientTls(new TlsIdentity(own.key(), own.chain()), trusted);
     }
 }

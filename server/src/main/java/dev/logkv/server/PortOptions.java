@@ -1,10 +1,14 @@
 package dev.logkv.server;
 
+import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
+import dev.logkv.server.net.UnixSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +23,9 @@ record PortOptions(
         @Nullable Integer httpPort,
         Set<String> httpHosts,
         @Nullable Tls tls,
-        int ioThreads) {
+        int ioThreads,
+        @Nullable UnixSocket unixSocket,
+        int keepAliveSeconds) {
 
     private static final int PORT_DEFAULT = 6379;
 
@@ -34,7 +40,15 @@ record PortOptions(
     }
 
     PortOptions at(InetAddress newBind, int newPort) {
-        return new PortOptions(newBind, newPort, httpPort, httpHosts, tls, ioThreads);
+        return new PortOptions(
+                newBind,
+                newPort,
+                httpPort,
+                httpHosts,
+                tls,
+                ioThreads,
+                unixSocket,
+                keepAliveSeconds);
     }
 
     InetSocketAddress address() {
@@ -50,6 +64,21 @@ record PortOptions(
         return host().isLoopbackAddress() || (tls != null && tls.isMutual())
                 ? null
                 : host().getHostAddress();
+    }
+
+    /** Returns the values of the parameters of {@code CONFIG} that only these options determine. */
+    Map<String, String> settings() {
+        var settings = new TreeMap<String, String>();
+        settings.put("tcp-backlog", Integer.toString(Listener.BACKLOG));
+        settings.put("unixsocket", unixSocket == null ? "" : unixSocket.file().toString());
+        settings.put(
+                "unixsocketperm",
+                Integer.toOctalString(unixSocket == null ? 0 : unixSocket.mode()));
+        if (tls != null) {
+            settings.putAll(tls.files().settings());
+            settings.put("tls-auth-clients", tls.isMutual() ? "yes" : "no");
+        }
+        return settings;
     }
 
     private InetAddress host() {

@@ -9,12 +9,13 @@ import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.http.Access;
-import dev.logkv.server.net.PemFile;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
-import dev.logkv.server.net.TlsIdentity;
+import dev.logkv.server.net.TlsFiles;
+import dev.logkv.server.net.UnixSocket;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.spi.InterpreterProvider;
@@ -172,6 +173,8 @@ public final class ServerOptions {
         private @Nullable Integer httpPort;
         private final Set<String> httpHosts = new HashSet<>();
         private @Nullable Tls tls;
+        private @Nullable UnixSocket unixSocket;
+        private int keepAliveSeconds = Clients.KEEP_ALIVE_SECONDS_DEFAULT;
         private int ioThreads =
                 SocketThreads.defaultCount(Runtime.getRuntime().availableProcessors());
         private boolean sync;
@@ -202,7 +205,7 @@ public final class ServerOptions {
         private String zone = NodeSettings.Policy.DEFAULT.zone();
         private Duration electionTimeout = NodeSettings.Policy.DEFAULT.electionTimeout();
         private Duration repairAfter = NodeSettings.Policy.DEFAULT.repairAfter();
-        private NodeSettings.@Nullable Credentials clusterTls;
+        private @Nullable TlsFiles clusterTls;
 
         private Builder() {}
 
@@ -222,6 +225,32 @@ public final class ServerOptions {
          */
         public Builder port(int port) {
             this.port = (int) checked("port", port, 0, PORT_MAX);
+            return this;
+        }
+
+        /**
+         * Also serves Redis clients on a Unix socket, with the same users but without TLS.
+         *
+         * @param mode the file's permissions, such as {@code 0600}; clients need to write
+         * @throws IllegalArgumentException if the directory is missing, or the file is no socket
+         */
+        public Builder unixSocket(Path file, int mode) {
+            unixSocket = new UnixSocket(file, mode);
+            return this;
+        }
+
+        /**
+         * Sets Redis's {@code tcp-keepalive}: the silence before a probe; 300 by default, 0 for
+         * none.
+         */
+        public Builder tcpKeepAliveSeconds(int seconds) {
+            keepAliveSeconds =
+                    (int)
+                            checked(
+                                    "the TCP keepalive in seconds",
+                                    seconds,
+                                    0,
+                                    Clients.KEEP_ALIVE_SECONDS_MAX);
             return this;
         }
 
@@ -250,7 +279,8 @@ public final class ServerOptions {
         }
 
         /**
-         * Requires TLS on all ports. The PEM files are read now, and may be the same file.
+         * Requires TLS on all ports. The PEM files may be the same. They are read now, and again
+         * when they change.
          *
          * @param certificates the server's certificate, followed by its intermediate issuers
          * @param key its private key, unencrypted, in PKCS #8, PKCS #1 or SEC 1
@@ -543,19 +573,14 @@ public final class ServerOptions {
         }
 
         /**
-         * Requires mutual TLS between nodes. The PEM files are read now, as for {@link #tls}.
+         * Requires mutual TLS between nodes. The PEM files are read as for {@link #tls}.
          *
          * @param certificates the node's certificate, which must name its advertised host
          * @param authorities the holder of any certificate that these have issued controls the
          *     cluster, so they should issue none to clients
          */
         public Builder clusterTls(Path certificates, Path key, Path authorities) {
-            TlsIdentity identity = TlsIdentity.read(certificates, key);
-            clusterTls =
-                    new NodeSettings.Credentials(
-                            identity.key(),
-                            identity.chain(),
-                            List.copyOf(new PemFile(authorities).certificates()));
+            clusterTls = new TlsFiles(certificates, key, Objects.requireNonNull(authorities));
             return this;
         }
 
@@ -586,7 +611,15 @@ public final class ServerOptions {
          */
         public ServerOptions build() {
             return new ServerOptions(
-                    new PortOptions(bind, port, httpPort, httpHosts, tls, ioThreads),
+                    new PortOptions(
+                            bind,
+                            port,
+                            httpPort,
+                            httpHosts,
+                            tls,
+                            ioThreads,
+                            unixSocket,
+                            keepAliveSeconds),
                     new StoreOptions(
                             sync ? Durability.SYNC : Durability.BUFFERED,
                             memoryBytes,

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -71,6 +72,7 @@ class CoreTest {
                         Durability.BUFFERED,
                         () -> new InetSocketAddress(0),
                         1,
+                        Map.of(),
                         new Compactions(core.stores(), null)));
         Command set = core.commands().find(new byte[][] {Text.bytes("set")});
         core.commands()

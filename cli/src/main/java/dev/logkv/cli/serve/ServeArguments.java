@@ -29,6 +29,25 @@ final class ServeArguments {
     @Nullable String bind;
 
     @Option(
+            names = "--unix-socket",
+            paramLabel = "FILE",
+            description = "Also serve Redis clients on this Unix socket, without TLS.")
+    @Nullable Path unixSocket;
+
+    @Option(
+            names = "--unix-socket-mode",
+            paramLabel = "MODE",
+            description = "Permissions of the Unix socket, in octal. Default: 600.")
+    @Nullable String unixSocketMode;
+
+    @Option(
+            names = "--tcp-keepalive",
+            paramLabel = "SECONDS",
+            description =
+                    "Probe a silent client after this time, and close a dead one after twice as long; 0 for never. Default: 300.")
+    @Nullable Integer keepAliveSeconds;
+
+    @Option(
             names = "--sync",
             description =
                     "Fsync writes before acknowledging them. Without this, an acknowledged write"
@@ -74,7 +93,7 @@ final class ServeArguments {
             paramLabel = "FILE",
             description =
                     "Require TLS on all ports, with the certificate in this PEM file, followed by"
-                            + " its intermediate issuers.")
+                            + " its intermediate issuers. Changed files are reloaded.")
     @Nullable Path certificates;
 
     @Option(

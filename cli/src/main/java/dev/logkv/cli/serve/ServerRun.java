@@ -150,6 +150,9 @@ final class ServerRun {
     }
 
     private void reportReady(LogKVServer server) {
+        if (given.unixSocket != null) {
+            ServerLog.info("Unix socket at " + given.unixSocket.toAbsolutePath());
+        }
         String scheme = given.key == null ? "http://" : "https://";
         server.httpAddress()
                 .map(address -> scheme + format(address))

@@ -89,6 +89,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             PemFiles.read(() -> options.aclFile(aclFile), aclFile);
         }
         addTls(given, options);
+        addSockets(given, options);
         if (given.httpPort != null) {
             options.httpPort(NumberOption.checkedPort("--http-port", given.httpPort, 0));
             given.httpHosts.forEach(options::httpHost);
@@ -128,6 +129,24 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
                 throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
             }
             options.scriptBytesMax(given.bytesMax);
+        }
+    }
+
+    private static void addSockets(ServeArguments given, ServerOptions.Builder options) {
+        if (given.keepAliveSeconds != null) {
+            options.tcpKeepAliveSeconds(given.keepAliveSeconds);
+        }
+        if (given.unixSocket != null) {
+            String mode = Objects.requireNonNullElse(given.unixSocketMode, "600");
+            if (!mode.matches("0?[0-7]{3}")) {
+                throw CommandFailure.usage(
+                        "--unix-socket-mode is '"
+                                + mode
+                                + "'; must be three octal digits, such as 660");
+            }
+            options.unixSocket(given.unixSocket, Integer.parseInt(mode, 8));
+        } else if (given.unixSocketMode != null) {
+            throw CommandFailure.usage("--unix-socket-mode needs --unix-socket");
         }
     }
 

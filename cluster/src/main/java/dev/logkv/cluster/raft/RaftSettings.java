@@ -1,19 +1,13 @@
 package dev.logkv.cluster.raft;
 
 import dev.logkv.server.spi.NodeSettings;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.SizeInBytes;
@@ -62,27 +56,13 @@ final class RaftSettings {
 
     /** Returns mutual TLS on the JDK's implementation. */
     static GrpcTlsConfig tls(NodeSettings.Credentials credentials) {
-        try {
-            char[] password = {};
-            KeyStore keys = KeyStore.getInstance("JKS");
-            keys.load(null, password);
-            keys.setKeyEntry(
-                    "node",
-                    credentials.key(),
-                    password,
-                    credentials.chain().toArray(X509Certificate[]::new));
-            KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
-            factory.init(keys, password);
-            return GrpcTlsConfig.newBuilder()
-                    .setKeyManager(factory.getKeyManagers()[0])
-                    .setTrustCertificates(new TlsConf.CertificatesConf(credentials.authorities()))
-                    .setMutualTls(true)
-                    .setSslProvider(SslProvider.JDK)
-                    .setProtocols("TLSv1.3")
-                    .build();
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("cannot use the cluster's TLS key: " + e, e);
-        }
+        return GrpcTlsConfig.newBuilder()
+                .setKeyManager(new RenewedKeys(credentials))
+                .setTrustManager(new RenewedTrust(credentials))
+                .setMutualTls(true)
+                .setSslProvider(SslProvider.JDK)
+                .setProtocols("TLSv1.3")
+                .build();
     }
 
     private static void configureNetwork(RaftProperties properties, NodeSettings node) {

@@ -48,13 +48,16 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftPortTest {
     @TempDir static Path root;
     private static TestNode node;
+    private static volatile NodeSettings.Credentials latest;
 
     @BeforeAll
     static void found() throws GeneralSecurityException {
         TestIdentity identity = TestIdentity.server();
         List<X509Certificate> chain = List.of(identity.certificate());
         node = new TestNode(root);
-        node.credentials = new NodeSettings.Credentials(identity.privateKey(), chain, chain);
+        latest = new NodeSettings.Credentials(identity.privateKey(), chain, chain);
+        node.credentials =
+                new NodeSettings.Credentials(identity.privateKey(), chain, chain, () -> latest);
         node.start(new NodeSettings.Found(1));
         TestNode.await(() -> node.tryCommit(0, new Effects(List.of(), 0, false)));
     }
@@ -65,9 +68,27 @@ class RaftPortTest {
     }
 
     @Test
+    void connect_afterARenewal_usesTheNewKeyAndAuthorities()
+            throws IOException, GeneralSecurityException {
+        NodeSettings.Credentials before = latest;
+        TestIdentity renewed = TestIdentity.client();
+        List<X509Certificate> chain = List.of(renewed.certificate());
+        latest = new NodeSettings.Credentials(renewed.privateKey(), chain, chain);
+        try {
+            assertThat(firstByte(renewed, renewed)).isNotNegative();
+            assertThat(requestVote(node.id()).getTerm()).isEqualTo(1);
+            assertThatThrownBy(() -> firstByte(renewed, TestIdentity.server()))
+                    .isInstanceOf(IOException.class);
+        } finally {
+            latest = before;
+        }
+    }
+
+    @Test
     void connect_withoutACertificate_isRefused() throws IOException, GeneralSecurityException {
-        assertThat(firstByte(TestIdentity.server())).isNotNegative();
-        assertThatThrownBy(() -> firstByte(null)).isInstanceOf(IOException.class);
+        assertThat(firstByte(TestIdentity.server(), TestIdentity.server())).isNotNegative();
+        assertThatThrownBy(() -> firstByte(TestIdentity.server(), null))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
@@ -119,11 +140,11 @@ class RaftPortTest {
     }
 
     /** Returns the start of the greeting of HTTP/2. */
-    private static int firstByte(TestIdentity own) throws IOException, GeneralSecurityException {
+    private static int firstByte(TestIdentity trusted, TestIdentity own)
+            throws IOException, GeneralSecurityException {
         try (var socket =
                 (SSLSocket)
-                        TestIdentity.server()
-                                .trustedBy(own)
+                        trusted.trustedBy(own)
                                 .getSocketFactory()
                                 .createSocket(node.address.host(), node.address.raftPort())) {
             SSLParameters parameters = socket.getSSLParameters();

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The connected clients, and the memory that their input and their unread output take. */
 public final class Clients {
+    /** Redis's default. */
+    public static final int KEEP_ALIVE_SECONDS_DEFAULT = 300;
+
+    /** Linux's limit. */
+    public static final int KEEP_ALIVE_SECONDS_MAX = 32_767;
+
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
 
     /** What a client needs to log in, which must be possible however much the others hold. */
@@ -28,6 +34,7 @@ public final class Clients {
     private final List<Consumer<Client>> resetListeners = new ArrayList<>();
     private final Map<Long, Client> byId = new LinkedHashMap<>();
     private volatile long countMax;
+    private volatile int keepAliveSeconds = KEEP_ALIVE_SECONDS_DEFAULT;
     private int bulkBytesMax;
     private long idleSecondsMax;
     private long inputBytes;
@@ -117,6 +124,23 @@ public final class Clients {
     /** Sets the number of connections from which new ones are refused. */
     public void setCountMax(long count) {
         countMax = count;
+    }
+
+    /**
+     * Returns the silence after which TCP probes a new connection; 0 for never. Any thread may call
+     * this.
+     */
+    public int keepAliveSeconds() {
+        return keepAliveSeconds;
+    }
+
+    public void setKeepAliveSeconds(int seconds) {
+        keepAliveSeconds = seconds;
+    }
+
+    /** Returns the memory that all clients' input and unread output take. */
+    public long bufferedBytes() {
+        return inputBytes + outputBytes;
     }
 
     public int bulkBytesMax() {

@@ -35,7 +35,7 @@ public record Limits(
     /**
      * Returns the limit for one client's unread output: the largest reply, and as much before it.
      */
-    long clientOutputBytesMax() {
+    public long clientOutputBytesMax() {
         return 2L * commandBytesMax;
     }
 }

@@ -49,6 +49,14 @@ public interface Transport {
     /** Returns the server's address as {@code host:port}. */
     String localAddress();
 
+    /**
+     * Returns whether it is a Unix socket, whose addresses are both {@code path:0}. Any thread may
+     * call this.
+     */
+    default boolean isUnixSocket() {
+        return false;
+    }
+
     /** Returns whether the client is the host program, which is trusted and has no socket. */
     boolean isInProcess();
 }

@@ -5,6 +5,7 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sentinelName null unless the node serves Sentinel clients
  * @param address returns the address on which the server listens
  * @param ioThreads the threads for sockets, including the server's loop
+ * @param portSettings the fixed parameters of {@code CONFIG} about sockets and TLS
  */
 public record Deployment(
         Stores stores,
@@ -23,6 +25,7 @@ public record Deployment(
         Durability durability,
         Supplier<InetSocketAddress> address,
         int ioThreads,
+        Map<String, String> portSettings,
         Compactions compactions) {
 
     /** Returns whether clients are served as by Redis Cluster. */

@@ -5,6 +5,7 @@ import static dev.logkv.server.command.Flag.REPORTS_STATISTICS;
 
 import dev.logkv.Latencies.Latency;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Stats;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
@@ -14,6 +15,8 @@ import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.measure.Histogram;
+import dev.logkv.server.measure.Samples;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
@@ -23,15 +26,12 @@ import dev.logkv.server.node.Stores;
 import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.script.Scripts;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -47,9 +47,6 @@ public final class InfoCommand {
     private record Section(String title, boolean isDefault, BiConsumer<Call, Report> writer) {}
 
     private static final int RUN_ID_BYTES = 20;
-
-    /** Linux's {@code USER_HZ}. */
-    private static final double TICKS_PER_SECOND = 100;
 
     private final Clients clients;
     private final Tracking tracking;
@@ -69,9 +66,10 @@ public final class InfoCommand {
                     new Section("Persistence", true, (_, report) -> persistence(report)),
                     new Section("Stats", true, (_, report) -> stats(report)),
                     new Section("Replication", true, (_, report) -> replication(report)),
-                    new Section("CPU", true, (_, report) -> cpu(report)),
+                    new Section("CPU", true, (_, report) -> ProcessUsage.cpu(report)),
                     new Section("Commandstats", false, (_, report) -> commands(report)),
                     new Section("Errorstats", true, (_, report) -> errors(report)),
+                    new Section("Latencystats", false, (_, report) -> latencies(report)),
                     new Section("Cluster", true, (_, report) -> cluster(report)),
                     new Section("Store", true, (_, report) -> store(report)),
                     new Section("Keyspace", true, this::keyspace));
@@ -143,6 +141,7 @@ public final class InfoCommand {
         report.add("server_time_usec", call.now() * 1000);
         report.add("uptime_in_seconds", uptime.toSeconds());
         report.add("uptime_in_days", uptime.toDays());
+        report.add("config_file", "");
         report.add("io_threads_active", deployment.ioThreads() > 1 ? 1 : 0);
     }
 
@@ -161,13 +160,23 @@ public final class InfoCommand {
             report.add(gauge, statistics.get(gauge));
         }
         report.add("maxclients", clients.countMax());
+        report.add(
+                "pubsub_clients",
+                clients.all().stream().filter(client -> client.session().isSubscribed()).count());
         report.add("tracking_clients", tracking.clientCount());
     }
 
     private void memory(Report report) {
-        Runtime runtime = Runtime.getRuntime();
-        report.addBytes("used_memory", runtime.totalMemory() - runtime.freeMemory());
-        report.addBytes("heap_max", runtime.maxMemory());
+        Samples samples = statistics.samples();
+        long used = samples.readHeapBytes();
+        report.addBytes("used_memory", used);
+        report.addBytes("used_memory_peak", samples.heapBytesMax());
+        report.add(
+                "used_memory_peak_perc",
+                String.format(Locale.ROOT, "%.2f%%", 100.0 * used / samples.heapBytesMax()));
+        ProcessUsage.memory(report);
+        report.add("mem_clients_normal", clients.bufferedBytes());
+        report.addBytes("heap_max", Runtime.getRuntime().maxMemory());
         report.addBytes("used_memory_lua", scripts == null ? 0 : scripts.usedBytes());
         report.add("number_of_cached_scripts", scripts == null ? 0 : scripts.count());
         report.addBytes("maxmemory", 0);
@@ -178,6 +187,11 @@ public final class InfoCommand {
         report.add("loading", 0);
         report.add("async_loading", 0);
         persistence.writeInfo(report);
+        boolean canWrite =
+                headroomBytes().isPresent()
+                        && deployment.stores().all().stream()
+                                .allMatch(store -> store.stats().readOnlyReason().isEmpty());
+        report.add("aof_last_write_status", canWrite ? "ok" : "err");
         report.add("aof_enabled", 1);
         report.add("aof_rewrite_scheduled", 0);
     }
@@ -187,6 +201,12 @@ public final class InfoCommand {
             report.add(counter, statistics.get(counter));
         }
         report.add("evicted_keys", 0);
+        Samples.Rates rates = statistics.samples().rates();
+        report.add("instantaneous_ops_per_sec", Math.round(rates.commands()));
+        report.addDecimal("instantaneous_input_kbps", rates.inputBytes() / 1024);
+        report.addDecimal("instantaneous_output_kbps", rates.outputBytes() / 1024);
+        report.add("total_forks", 0);
+        report.add("latest_fork_usec", 0);
         report.add("pubsub_channels", pubSub.channels().names().size());
         report.add("pubsub_patterns", pubSub.patterns().names().size());
         report.add("pubsubshard_channels", pubSub.shardChannels().names().size());
@@ -201,19 +221,6 @@ public final class InfoCommand {
 
     private void cluster(Report report) {
         report.add("cluster_enabled", deployment.redirects() ? 1 : 0);
-    }
-
-    /** Java reports only the sum of the two times, so they come from Linux's {@code /proc}. */
-    private static void cpu(Report report) {
-        try {
-            String status =
-                    Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
-            String[] afterName = status.substring(status.lastIndexOf(')') + 2).split(" ");
-            report.addDecimal("used_cpu_sys", Long.parseLong(afterName[12]) / TICKS_PER_SECOND);
-            report.addDecimal("used_cpu_user", Long.parseLong(afterName[11]) / TICKS_PER_SECOND);
-        } catch (IOException _) {
-            // On other systems the section is empty.
-        }
     }
 
     private void commands(Report report) {
@@ -232,6 +239,23 @@ public final class InfoCommand {
                                 nanos / 1000.0 / Math.max(calls, 1),
                                 rejected,
                                 statistics.get(command, CommandCounter.FAILED_CALLS)));
+            }
+        }
+    }
+
+    private void latencies(Report report) {
+        for (Command command : commands.all()) {
+            Histogram durations = statistics.histogram(command);
+            if (durations != null) {
+                long[] counts = durations.counts();
+                report.add(
+                        "latency_percentiles_usec_" + command.name(),
+                        String.format(
+                                Locale.ROOT,
+                                "p50=%.3f,p99=%.3f,p99.9=%.3f",
+                                Histogram.quantile(counts, 0.5) / 1e3,
+                                Histogram.quantile(counts, 0.99) / 1e3,
+                                Histogram.quantile(counts, 0.999) / 1e3));
             }
         }
     }
@@ -257,9 +281,7 @@ public final class InfoCommand {
         sum.accept("store_log_bytes", Stats::logBytes);
         sum.accept("store_table_bytes", stats -> stats.tree().bytes());
         report.addDecimal("store_compression_ratio", Stores.compressionRatio(all));
-        report.add(
-                "store_headroom_bytes",
-                stores.stream().mapToLong(LogKV::headroomBytes).min().orElse(0));
+        headroomBytes().ifPresent(bytes -> report.add("store_headroom_bytes", bytes));
         sum.accept("store_unsynced_bytes", Stats::unsyncedBytes);
         sum.accept("store_syncs", Stats::syncs);
         sum.accept("store_flushes", stats -> stats.tree().flushes());
@@ -276,6 +298,22 @@ public final class InfoCommand {
         report.add("manual_compaction_state", compaction.state().label());
         CompactionCommands.numbers(compaction)
                 .forEach((name, number) -> report.add("manual_compaction_" + name, number));
+    }
+
+    /**
+     * Returns nothing if the directory has failed. Clients send INFO to connect, so it must still
+     * answer.
+     */
+    private OptionalLong headroomBytes() {
+        try {
+            return OptionalLong.of(
+                    deployment.stores().all().stream()
+                            .mapToLong(LogKV::headroomBytes)
+                            .min()
+                            .orElse(0));
+        } catch (LogKVException.Io _) {
+            return OptionalLong.empty();
+        }
     }
 
     private static void cache(Report report, Stats.Cache cache) {

@@ -2,12 +2,15 @@ package dev.logkv.server.control;
 
 import dev.logkv.Durability;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.node.TrackingTable;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.stream.StreamNodeLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -38,6 +41,7 @@ public final class Settings {
                         streamNodes(nodeLimits),
                         LatencyCommands.settings(statistics),
                         fixed(deployment),
+                        connections(clients, deployment),
                         encodingThresholds())
                 .flatMap(List::stream)
                 .toList();
@@ -94,6 +98,38 @@ public final class Settings {
                         bulkBytesMax,
                         clients::bulkBytesMax,
                         bytes -> clients.setBulkBytesMax((int) bytes)));
+    }
+
+    private static List<Setting> connections(Clients clients, Deployment deployment) {
+        Limits limits = clients.limits();
+        String reason = "it follows from the size of the heap";
+        var settings = new ArrayList<Setting>();
+        settings.add(
+                Setting.integer(
+                        "tcp-keepalive",
+                        0,
+                        Clients.KEEP_ALIVE_SECONDS_MAX,
+                        clients::keepAliveSeconds,
+                        seconds -> clients.setKeepAliveSeconds((int) seconds)));
+        settings.add(
+                Setting.fixed(
+                        "client-query-buffer-limit",
+                        () -> Integer.toString(limits.commandBytesMax()),
+                        reason));
+        settings.add(
+                Setting.fixed(
+                        "client-output-buffer-limit",
+                        () ->
+                                "normal %s 0 0 slave %<s 0 0 pubsub %<s 0 0"
+                                        .formatted(limits.clientOutputBytesMax()),
+                        reason));
+        deployment
+                .portSettings()
+                .forEach(
+                        (name, value) ->
+                                settings.add(
+                                        Setting.fixed(name, () -> Text.utf8(value), IMMUTABLE)));
+        return settings;
     }
 
     private static List<Setting> streamNodes(StreamNodeLimits limits) {

@@ -22,9 +22,15 @@ final class ClusterMetrics implements AutoCloseable {
     private final Cluster cluster;
     private final Map<Replica, StoreMetrics> bound = new HashMap<>();
 
+    // As of the last update, so that the gauges of one scrape agree.
+    private Topology current;
+    private Diagnosis diagnosis;
+
     ClusterMetrics(MeterRegistry registry, Cluster cluster) {
         this.registry = registry;
         this.cluster = cluster;
+        current = cluster.topology();
+        diagnosis = new Diagnosis(current);
         count("members", "Nodes of the cluster", topology -> topology.members().stream());
         count(
                 "reachable.members",
@@ -39,25 +45,30 @@ final class ClusterMetrics implements AutoCloseable {
                 "unsettled.shards",
                 "Shards whose replicas or leader are not where they are assigned",
                 topology -> topology.shards().stream().filter(shard -> !shard.isSettled()));
-        String self = cluster.topology().self();
+        String self = current.self();
         Gauge.builder(
                         "logkv.cluster.healthy",
-                        () -> diagnose().verdict() == Diagnosis.Verdict.HEALTHY ? 1 : 0)
+                        () -> diagnosis.verdict() == Diagnosis.Verdict.HEALTHY ? 1 : 0)
                 .description("1 if there is no warning, so that any one node may stop")
                 .register(registry);
-        Gauge.builder("logkv.cluster.ready", () -> diagnose().whyNotReady(self) == null ? 1 : 0)
+        Gauge.builder("logkv.cluster.ready", () -> diagnosis.whyNotReady(self) == null ? 1 : 0)
                 .description("1 if this node's replicas vote and have caught up")
                 .register(registry);
         for (Warning.Kind kind : Warning.Kind.values()) {
-            Gauge.builder("logkv.cluster.warnings", () -> diagnose().count(kind))
+            Gauge.builder("logkv.cluster.warnings", () -> diagnosis.count(kind))
                     .description("The warnings of 'logkv cluster status'")
                     .tag("kind", kind.label())
                     .register(registry);
         }
     }
 
-    /** Makes the replicas' meters those of the given ones. */
+    /**
+     * Prepares a scrape: reads the topology, and makes the replicas' meters those of the given
+     * ones.
+     */
     void update(List<Replica> replicas) {
+        current = cluster.topology();
+        diagnosis = new Diagnosis(current);
         bound.forEach(
                 (replica, metrics) -> {
                     if (!replicas.contains(replica)) {
@@ -76,15 +87,12 @@ final class ClusterMetrics implements AutoCloseable {
 
     @Override
     public void close() {
-        update(List.of());
-    }
-
-    private Diagnosis diagnose() {
-        return new Diagnosis(cluster.topology());
+        bound.values().forEach(StoreMetrics::close);
+        bound.clear();
     }
 
     private void count(String name, String description, Function<Topology, Stream<?>> items) {
-        Gauge.builder("logkv.cluster." + name, () -> items.apply(cluster.topology()).count())
+        Gauge.builder("logkv.cluster." + name, () -> items.apply(current).count())
                 .description(description)
                 .register(registry);
     }

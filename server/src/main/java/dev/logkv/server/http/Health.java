@@ -1,6 +1,7 @@
 package dev.logkv.server.http;
 
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Stats;
 import dev.logkv.server.health.Diagnosis;
 import dev.logkv.server.spi.Topology;
@@ -47,6 +48,7 @@ final class Health {
 
     private final Supplier<List<LogKV>> stores;
     private final Supplier<@Nullable Topology> topology;
+    private final Supplier<List<String>> certificateProblems;
     private final LongSupplier nanos;
     private volatile long beatNanos;
     private volatile boolean stopping;
@@ -55,7 +57,9 @@ final class Health {
     Health(
             Supplier<List<LogKV>> stores,
             Supplier<@Nullable Topology> topology,
+            Supplier<List<String>> certificateProblems,
             LongSupplier nanos) {
+        this.certificateProblems = certificateProblems;
         this.stores = stores;
         this.topology = topology;
         this.nanos = nanos;
@@ -71,19 +75,22 @@ final class Health {
     }
 
     /**
-     * Checks that this server works. A full disk, corrupt files and the cluster's warnings are
-     * reported with status 200: the server still serves other requests, and a restart would fix
-     * none.
+     * Checks that this server works. A full disk, corrupt files, expired certificates and the
+     * cluster's warnings are reported with status 200: the server still serves other requests, and
+     * a restart would fix none.
      */
     Page check() {
+        Topology current = topology.get();
+        return check(current == null ? null : new Diagnosis(current));
+    }
+
+    private Page check(@Nullable Diagnosis diagnosis) {
         Findings findings = examine();
         if (findings.failure() != null) {
             return unavailable(findings.failure());
         }
         var text = new StringBuilder("ok");
         findings.remarks().forEach(remark -> text.append("; ").append(remark));
-        Topology current = topology.get();
-        Diagnosis diagnosis = current == null ? null : new Diagnosis(current);
         if (diagnosis != null && diagnosis.verdict() == Diagnosis.Verdict.DEGRADED) {
             text.append(
                     diagnosis.warnings().stream()
@@ -97,8 +104,12 @@ final class Health {
     /** Checks that this server works, and that its replicas have caught up. */
     Page checkReady() {
         Topology current = topology.get();
-        String reason = current == null ? null : new Diagnosis(current).whyNotReady(current.self());
-        return reason == null ? check() : unavailable(reason);
+        if (current == null) {
+            return check();
+        }
+        var diagnosis = new Diagnosis(current);
+        String reason = diagnosis.whyNotReady(current.self());
+        return reason == null ? check(diagnosis) : unavailable(reason);
     }
 
     Findings examine() {
@@ -126,13 +137,15 @@ final class Health {
                 }
                 isFull |= store.headroomBytes() == 0;
                 corruptFiles += stats.corruptFiles().size();
+            } catch (LogKVException.Io e) {
+                return Findings.failed(String.valueOf(e.getMessage()));
             } catch (IllegalStateException closed) {
                 if (current == null) {
                     throw closed; // only a replica's store is closed while the server runs
                 }
             }
         }
-        var remarks = new ArrayList<String>();
+        var remarks = new ArrayList<>(certificateProblems.get());
         if (isFull) {
             remarks.add("the disk is full, so only reads and deletes work");
         }

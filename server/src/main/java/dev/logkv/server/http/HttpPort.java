@@ -2,13 +2,14 @@ package dev.logkv.server.http;
 
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.spi.Cluster;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -54,6 +55,7 @@ public final class HttpPort implements AutoCloseable {
     public HttpPort(
             InetSocketAddress address,
             @Nullable Tls tls,
+            CertificateWatch certificates,
             Access access,
             Deployment deployment,
             Statistics statistics,
@@ -61,13 +63,20 @@ public final class HttpPort implements AutoCloseable {
         this.access = access;
         Cluster cluster = deployment.cluster();
         metricsFactory =
-                () -> new Metrics(deployment.stores(), access.commands(), statistics, cluster);
+                () ->
+                        new Metrics(
+                                deployment.stores(),
+                                access.commands(),
+                                statistics,
+                                cluster,
+                                certificates);
         health =
                 new Health(
                         deployment.stores()::all,
                         () -> cluster == null ? null : cluster.topology(),
+                        certificates::problems,
                         System::nanoTime);
-        status = new StatusPage(deployment, statistics, slowLog, health);
+        status = new StatusPage(deployment, statistics, slowLog, health, certificates);
         statistics.onProgress(health::beat);
         pages =
                 Map.of(
@@ -119,7 +128,7 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    private void accept(SocketChannel channel) {
+    private void accept(Channel channel) {
         var limits =
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)

@@ -6,6 +6,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -44,7 +45,8 @@ final class Metrics implements AutoCloseable {
             Stores stores,
             CommandTable commands,
             Statistics statistics,
-            @Nullable Cluster cluster) {
+            @Nullable Cluster cluster,
+            CertificateWatch certificates) {
         this.stores = stores;
         this.commands = commands;
         this.statistics = statistics;
@@ -56,6 +58,14 @@ final class Metrics implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+        for (CertificateWatch.Watched port : certificates.watched()) {
+            Gauge.builder(
+                            PREFIX + "certificate_expiry_timestamp_seconds",
+                            () -> port.expiry().getEpochSecond())
+                    .description("When the certificate in use, or one of its issuers, expires")
+                    .tag("role", port.role())
+                    .register(registry);
+        }
         for (Counter counter : Counter.values()) {
             String field = lowerCase(counter);
             // Prometheus ends a counter's name with "total".

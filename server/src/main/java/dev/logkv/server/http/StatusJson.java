@@ -1,8 +1,10 @@
 package dev.logkv.server.http;
 
 import dev.logkv.server.control.CompactionStatus;
+import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.node.Stores;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
@@ -44,6 +46,10 @@ final class StatusJson {
         object("history", () -> history(status));
         json.writeNumberProperty("slow_threshold_micros", status.slowCommands().thresholdMicros());
         objects("slow_commands", status.slowCommands().entries(), this::slowCommand);
+        objects(
+                "unsupported_commands",
+                status.reading().statistics().unsupported().latest(),
+                this::unsupportedCommand);
         if (status.compaction().state() != CompactionStatus.State.NONE) {
             object("compaction", () -> compaction(status.compaction()));
         }
@@ -101,6 +107,13 @@ final class StatusJson {
         json.writeStringProperty("command", Printable.command(entry.arguments()));
         json.writeStringProperty("address", entry.address());
         json.writeStringProperty("client_name", Printable.of(entry.clientName()));
+    }
+
+    private void unsupportedCommand(UnsupportedCommands.Entry entry) {
+        json.writeStringProperty("name", Printable.of(Text.bytes(entry.name())));
+        json.writeNumberProperty("calls", entry.calls());
+        json.writeNumberProperty("millis", entry.millis());
+        json.writeStringProperty("address", entry.address());
     }
 
     private void compaction(CompactionStatus compaction) {

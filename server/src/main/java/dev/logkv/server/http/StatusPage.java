@@ -8,6 +8,7 @@ import dev.logkv.server.control.InfoCommand;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
@@ -35,17 +36,24 @@ final class StatusPage {
     private final Statistics statistics;
     private final SlowLog slowLog;
     private final Health health;
+    private final CertificateWatch certificates;
     private final Latencies latencies;
     private final History history = new History();
     private final long startNanos = System.nanoTime();
     private volatile @Nullable LoopProbe probe;
     private boolean isSamplingFailing;
 
-    StatusPage(Deployment deployment, Statistics statistics, SlowLog slowLog, Health health) {
+    StatusPage(
+            Deployment deployment,
+            Statistics statistics,
+            SlowLog slowLog,
+            Health health,
+            CertificateWatch certificates) {
         this.deployment = deployment;
         this.statistics = statistics;
         this.slowLog = slowLog;
         this.health = health;
+        this.certificates = certificates;
         latencies = statistics.measureLatencies();
     }
 
@@ -103,14 +111,12 @@ final class StatusPage {
         Reading reading = Reading.of(deployment, statistics);
         Topology topology = reading.topology();
         var problems = new ArrayList<>(health.examine().all());
-        long headroomBytes =
-                Reading.ofEachStore(deployment.stores(), LogKV::headroomBytes).stream()
-                        .min(Long::compare)
-                        .orElse(Long.MAX_VALUE);
+        long headroomBytes = headroomBytes();
         Interval minute = history.recent().orElse(null);
         List<String> warnings =
                 Stream.of(
                                 topology == null ? List.<String>of() : Warnings.ofCluster(topology),
+                                certificates.warnings(),
                                 Warnings.ofStores(reading.stores(), headroomBytes),
                                 minute == null ? List.<String>of() : Warnings.ofLastMinute(minute))
                         .flatMap(List::stream)
@@ -133,6 +139,16 @@ final class StatusPage {
                 history.points(range),
                 probe().slowCommands(),
                 deployment.compactions().status());
+    }
+
+    private long headroomBytes() {
+        try {
+            return Reading.ofEachStore(deployment.stores(), LogKV::headroomBytes).stream()
+                    .min(Long::compare)
+                    .orElse(Long.MAX_VALUE);
+        } catch (LogKVException.Io _) {
+            return Long.MAX_VALUE; // the health check reports it
+        }
     }
 
     /** Returns the number of keys in the stores. If it is unreadable, adds why and returns -1. */

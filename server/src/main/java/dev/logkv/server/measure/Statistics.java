@@ -65,6 +65,8 @@ public final class Statistics {
     private static final int COMMAND_COUNTERS = CommandCounter.values().length;
 
     private final AtomicLongArray counters = new AtomicLongArray(Counter.values().length);
+    private final Samples samples = new Samples();
+    private final UnsupportedCommands unsupported = new UnsupportedCommands();
     private final AtomicLongArray gauges = new AtomicLongArray(Gauge.values().length);
     private final Map<String, Long> errors = new ConcurrentHashMap<>();
     private volatile AtomicLongArray commands = new AtomicLongArray(0);
@@ -114,6 +116,23 @@ public final class Statistics {
         tracksDurations = tracks;
     }
 
+    public UnsupportedCommands unsupported() {
+        return unsupported;
+    }
+
+    public Samples samples() {
+        return samples;
+    }
+
+    /** Takes a sample. The event loop calls this several times a second. */
+    public void sample(long nanos) {
+        samples.add(
+                nanos,
+                get(Counter.TOTAL_COMMANDS_PROCESSED),
+                get(Counter.TOTAL_NET_INPUT_BYTES),
+                get(Counter.TOTAL_NET_OUTPUT_BYTES));
+    }
+
     public long get(Counter counter) {
         return counters.getOpaque(indexOf(counter));
     }
@@ -137,6 +156,8 @@ public final class Statistics {
         for (int i = 0; i < counters.length(); i++) {
             counters.setOpaque(i, 0);
         }
+        samples.clear();
+        unsupported.clear();
         errors.clear();
         durations = new Histogram[durations.length];
         commands = new AtomicLongArray(commands.length());

@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -21,12 +22,17 @@ import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.spi.SelectorProvider;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A listening socket and the connections that it has accepted. Not for use on its event loop. */
+/**
+ * A listening TCP socket, perhaps a Unix socket too, and their connections. Not for use on its
+ * event loop.
+ */
 public final class Listener {
 
     /** The event that tells a connection's handlers to finish their output and close. */
@@ -35,12 +41,13 @@ public final class Listener {
     }
 
     /** Enough for a fleet of clients that reconnect at once. The kernel may lower it. */
-    private static final int BACKLOG = 4096;
+    public static final int BACKLOG = 4096;
 
     /** How long a stopping server waits for clients to read their last replies. */
     private static final long DRAIN_SECONDS = 2;
 
-    private final Channel socket;
+    private final List<Channel> sockets = new CopyOnWriteArrayList<>();
+    private final ServerBootstrap bootstrap;
     private final InetSocketAddress address;
     private final ChannelGroup connections;
 
@@ -61,42 +68,56 @@ public final class Listener {
             InetSocketAddress address,
             @Nullable Tls tls,
             LongSupplier connectionsMax,
-            Consumer<SocketChannel> protocol) {
+            Consumer<DuplexChannel> protocol) {
         var accepted = new DefaultChannelGroup(loop);
         var initializer =
-                new ChannelInitializer<SocketChannel>() {
+                new ChannelInitializer<DuplexChannel>() {
                     @Override
-                    protected void initChannel(SocketChannel channel) {
+                    protected void initChannel(DuplexChannel channel) {
                         if (accepted.size() >= connectionsMax.getAsLong()) {
                             abort(channel);
                             return;
                         }
                         accepted.add(channel);
-                        if (tls != null) {
+                        if (tls != null && channel instanceof SocketChannel tcp) {
                             channel.pipeline()
-                                    .addLast(
-                                            tls.newHandler(
-                                                    channel, format(channel.remoteAddress())));
+                                    .addLast(tls.newHandler(channel, format(tcp.remoteAddress())));
                         }
                         protocol.accept(channel);
                     }
                 };
-        ChannelFuture bound =
+        bootstrap =
                 new ServerBootstrap()
                         .group(loop, connectionLoops)
-                        .channelFactory(socketsFor(address))
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .childHandler(initializer)
+                        .childHandler(initializer);
+        ChannelFuture bound =
+                bootstrap
+                        .clone()
+                        .channelFactory(socketsFor(address))
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw cannotListen(address, bound.cause());
+            throw cannotListen(format(address), bound.cause());
         }
-        this.socket = bound.channel();
-        this.address = (InetSocketAddress) socket.localAddress();
+        sockets.add(bound.channel());
+        this.address = (InetSocketAddress) bound.channel().localAddress();
         this.connections = accepted;
+    }
+
+    /**
+     * Binds a Unix socket too, before {@link #startAccepting}. Its connections count toward the
+     * same limit, and have no TLS.
+     *
+     * @throws UncheckedIOException if it cannot be bound
+     */
+    public void listenAlso(UnixSocket socket) {
+        try {
+            sockets.add(socket.bind(bootstrap.clone()));
+        } catch (IOException e) {
+            throw cannotListen(socket.file().toString(), e);
+        }
     }
 
     /**
@@ -108,12 +129,12 @@ public final class Listener {
         try (var probe = new ServerSocket()) {
             probe.bind(address);
         } catch (IOException e) {
-            throw cannotListen(address, e);
+            throw cannotListen(format(address), e);
         }
     }
 
-    private static UncheckedIOException cannotListen(InetSocketAddress address, Throwable cause) {
-        String message = "cannot listen on " + format(address) + ": " + cause.getMessage();
+    private static UncheckedIOException cannotListen(String address, Throwable cause) {
+        String message = "cannot listen on " + address + ": " + cause.getMessage();
         return new UncheckedIOException(message, new IOException(message, cause));
     }
 
@@ -149,11 +170,11 @@ public final class Listener {
     }
 
     public void startAccepting() {
-        socket.config().setAutoRead(true);
+        sockets.forEach(socket -> socket.config().setAutoRead(true));
     }
 
     public void stopAccepting() {
-        socket.close().awaitUninterruptibly();
+        sockets.forEach(socket -> socket.close().awaitUninterruptibly());
     }
 
     /** Sends {@link Stop} to all connections, and waits a bounded time for them to close. */

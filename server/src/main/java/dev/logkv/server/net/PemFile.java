@@ -33,7 +33,7 @@ public final class PemFile {
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
     /** Several times the size of a system's whole bundle of authorities. */
-    private static final int FILE_BYTES_MAX = 4 << 20;
+    static final int FILE_BYTES_MAX = 4 << 20;
 
     private static final int DER_SEQUENCE = 0x30;
     private static final int DER_OCTET_STRING = 0x04;

@@ -142,6 +142,11 @@ final class RelayTransport implements Transport {
     }
 
     @Override
+    public boolean isUnixSocket() {
+        return socket.isUnixSocket();
+    }
+
+    @Override
     public boolean isInProcess() {
         return false;
     }

@@ -1,12 +1,16 @@
 package dev.logkv.server.net;
 
+import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Transport;
+import dev.logkv.server.resp.Text;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
@@ -15,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +43,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     /** The connections beyond the limit for clients that may be open, to be told why they close. */
     private static final int REFUSED_CONNECTIONS_MAX = 64;
 
-    private final SocketChannel channel;
+    private final DuplexChannel channel;
     private final Function<Transport, Receiver> connector;
     private @Nullable Receiver client;
     private @Nullable ByteBuf piece;
@@ -49,7 +52,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private boolean inputEnded;
     private boolean hasRead;
 
-    private SocketTransport(SocketChannel channel, Function<Transport, Receiver> connector) {
+    private SocketTransport(DuplexChannel channel, Function<Transport, Receiver> connector) {
         this.channel = channel;
         this.connector = connector;
     }
@@ -57,23 +60,26 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     /**
      * Binds an address.
      *
-     * @param clientsMax returns the current limit for connections, on any thread
+     * @param clients has the current settings for new connections
      * @param connector registers a connection, on the server's loop
      */
     public static Listener listen(
             SocketThreads threads,
             InetSocketAddress address,
             @Nullable Tls tls,
-            LongSupplier clientsMax,
+            Clients clients,
             Function<Transport, Receiver> connector) {
         return new Listener(
                 threads.server(),
                 threads.group(),
                 address,
                 tls,
-                () -> clientsMax.getAsLong() + REFUSED_CONNECTIONS_MAX,
+                () -> clients.countMax() + REFUSED_CONNECTIONS_MAX,
                 channel -> {
-                    channel.config().setAllowHalfClosure(true);
+                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                    if (channel instanceof SocketChannel tcp) {
+                        KeepAlive.enable(tcp, clients.keepAliveSeconds());
+                    }
                     channel.pipeline()
                             .addLast(
                                     new SocketTransport(
@@ -277,12 +283,21 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public String remoteAddress() {
-        return Listener.format(channel.remoteAddress());
+        return channel instanceof SocketChannel tcp
+                ? Listener.format(tcp.remoteAddress())
+                : localAddress();
     }
 
     @Override
     public String localAddress() {
-        return Listener.format(channel.localAddress());
+        return channel instanceof SocketChannel tcp
+                ? Listener.format(tcp.localAddress())
+                : Text.utf8(channel.localAddress() + ":0");
+    }
+
+    @Override
+    public boolean isUnixSocket() {
+        return !(channel instanceof SocketChannel);
     }
 
     @Override

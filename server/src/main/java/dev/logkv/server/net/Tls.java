@@ -1,6 +1,7 @@
 package dev.logkv.server.net;
 
-import io.netty.channel.socket.SocketChannel;
+import dev.logkv.server.spi.NodeSettings.Credentials;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
@@ -9,8 +10,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
@@ -26,10 +25,10 @@ public final class Tls {
     /** Any peer can make a handshake fail, so at most one failure is logged in this time. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final SslContext context;
-    private final TlsIdentity identity;
-    private final List<X509Certificate> authorities;
+    private final TlsFiles files;
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+    private Credentials inUse;
+    private SslContext context;
 
     /**
      * Reads and checks the PEM files.
@@ -39,45 +38,25 @@ public final class Tls {
      * @throws UncheckedIOException if a file cannot be read
      */
     public Tls(Path certificates, Path key, @Nullable Path authorities) {
-        identity = TlsIdentity.read(certificates, key);
-        SslContextBuilder builder =
-                SslContextBuilder.forServer(identity.key(), identity.chain())
-                        .sslProvider(SslProvider.JDK)
-                        .protocols("TLSv1.3", "TLSv1.2");
-        this.authorities =
-                authorities == null ? List.of() : new PemFile(authorities).certificates();
-        if (authorities != null) {
-            builder.trustManager(this.authorities).clientAuth(ClientAuth.REQUIRE);
-        }
-        try {
-            context = builder.build();
-        } catch (SSLException e) {
-            throw new IllegalArgumentException(
-                    "%s must have the server's certificate, followed by its issuers in order: %s"
-                            .formatted(certificates, e.getCause() == null ? e : e.getCause()),
-                    e);
-        }
+        files = new TlsFiles(certificates, key, authorities);
+        inUse = files.current();
+        context = newContext(inUse);
     }
 
     /** Returns whether clients must present a certificate. */
     public boolean isMutual() {
-        return !authorities.isEmpty();
+        return !files.current().authorities().isEmpty();
     }
 
-    public TlsIdentity identity() {
-        return identity;
-    }
-
-    /** Returns the issuers of client certificates. */
-    public List<X509Certificate> authorities() {
-        return authorities;
+    public TlsFiles files() {
+        return files;
     }
 
     /**
      * Returns the handler for a new connection. It closes the connection if the handshake fails.
      */
-    SslHandler newHandler(SocketChannel channel, String peer) {
-        SslHandler handler = context.newHandler(channel.alloc());
+    SslHandler newHandler(Channel channel, String peer) {
+        SslHandler handler = context().newHandler(channel.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.handshakeFuture()
                 .addListener(
@@ -87,6 +66,37 @@ public final class Tls {
                             }
                         });
         return handler;
+    }
+
+    /**
+     * A new context knows no sessions, so a client whose authority was removed cannot resume one.
+     */
+    @SuppressWarnings("ReferenceEquality") // a reload replaces the credentials
+    private synchronized SslContext context() {
+        Credentials current = files.current();
+        if (current != inUse) {
+            context = newContext(current);
+            inUse = current;
+        }
+        return context;
+    }
+
+    private static SslContext newContext(Credentials credentials) {
+        SslContextBuilder builder =
+                SslContextBuilder.forServer(credentials.key(), credentials.chain())
+                        .sslProvider(SslProvider.JDK)
+                        .protocols("TLSv1.3", "TLSv1.2");
+        if (!credentials.authorities().isEmpty()) {
+            builder.trustManager(credentials.authorities()).clientAuth(ClientAuth.REQUIRE);
+        }
+        try {
+            return builder.build();
+        } catch (SSLException e) {
+            throw new IllegalArgumentException(
+                    "the server's certificate is unusable: "
+                            + (e.getCause() == null ? e : e.getCause()),
+                    e);
+        }
     }
 
     private void logFailure(String peer, SSLException failure) {

@@ -9,7 +9,11 @@ import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A private key and its certificate chain, for either side of a TLS connection. */
 public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
@@ -22,6 +26,13 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
      * @throws UncheckedIOException if a file cannot be read
      */
     public static TlsIdentity read(Path certificates, Path key) {
+        TlsIdentity identity = parse(certificates, key);
+        warnUnlessValid(identity.chain().getFirst(), certificates);
+        return identity;
+    }
+
+    /** Reads the files like {@link #read}, without regard to the dates. */
+    static TlsIdentity parse(Path certificates, Path key) {
         List<X509Certificate> chain = new PemFile(certificates).certificates();
         PublicKey publicKey = chain.getFirst().getPublicKey();
         PrivateKey privateKey = new PemFile(key).privateKey(publicKey);
@@ -34,8 +45,32 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
                                     chain.getFirst().getSubjectX500Principal(),
                                     publicKey.getAlgorithm()));
         }
-        warnUnlessValid(chain.getFirst(), certificates);
-        return new TlsIdentity(privateKey, List.copyOf(chain));
+        return new TlsIdentity(privateKey, pathOfFirst(chain));
+    }
+
+    /**
+     * Returns the first certificate, followed by its issuers. OpenSSL accepts repeated, unrelated
+     * and unordered ones in a file, but the JDK's key stores do not.
+     */
+    private static List<X509Certificate> pathOfFirst(List<X509Certificate> certificates) {
+        var rest = new LinkedHashSet<>(certificates);
+        var path = new ArrayList<X509Certificate>();
+        for (X509Certificate next = rest.getFirst(); next != null; next = issuerOf(next, rest)) {
+            path.add(next);
+            rest.remove(next);
+        }
+        return List.copyOf(path);
+    }
+
+    private static @Nullable X509Certificate issuerOf(
+            X509Certificate issued, Set<X509Certificate> candidates) {
+        return candidates.stream()
+                .filter(
+                        issuer ->
+                                issuer.getSubjectX500Principal()
+                                        .equals(issued.getIssuerX500Principal()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Omits the key. */

@@ -59,6 +59,7 @@ public final class ClientDescription {
                         + (tracker != null && tracker.isRedirectBroken() ? "R" : "")
                         + (tracker != null && tracker.mode() == Tracker.Mode.BCAST ? "B" : "")
                         + (session.watched().isDirty(now) ? "d" : "")
+                        + (client.transport().isUnixSocket() ? "U" : "")
                         + (session.isReadOnly() ? "r" : "")
                         + (session.isNoEvict() ? "e" : "")
                         + (session.isNoTouch() ? "T" : "");

@@ -89,6 +89,11 @@ public final class Admission implements Intake {
         try {
             command = commands.find(arguments);
         } catch (CommandException e) {
+            if (session.isAuthenticated()) {
+                statistics
+                        .unsupported()
+                        .add(commands, arguments, client.transport().remoteAddress());
+            }
             return refuse(client, null, e.reply(), current);
         }
         session.setLastCommand(command);

@@ -203,6 +203,7 @@ public final class Lanes {
         }
         if (!stopping) {
             node.loop().execute(node.clients()::closeIdle); // a failure must not end the ticks
+            node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }
         all.forEach(Lane::scheduleSweep);
     }

@@ -4,6 +4,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.routing.RequestSlots;
@@ -17,10 +18,13 @@ public final class ScriptRules {
             "ERR Wrong number of args calling Redis command from script";
 
     private final CommandTable commands;
+    private final UnsupportedCommands unsupported;
     private final @Nullable Cluster cluster;
 
     /** The cluster is null for a standalone server. */
-    public ScriptRules(CommandTable commands, @Nullable Cluster cluster) {
+    public ScriptRules(
+            CommandTable commands, @Nullable Cluster cluster, UnsupportedCommands unsupported) {
+        this.unsupported = unsupported;
         this.commands = commands;
         this.cluster = cluster;
     }
@@ -37,6 +41,9 @@ public final class ScriptRules {
             CommandTable.checkArity(command, request);
             return command;
         } catch (CommandException _) {
+            if (command == null) {
+                unsupported.add(commands, request, "script");
+            }
             throw new CommandException(command == null ? unknown : WRONG_ARITY);
         }
     }

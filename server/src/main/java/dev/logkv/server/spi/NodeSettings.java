@@ -118,9 +118,27 @@ public record NodeSettings(
      */
     public record Recover(String cluster) implements Start {}
 
-    /** A node's key and certificate chain, and the issuers of the other nodes' certificates. */
+    /**
+     * A node's key and certificate chain, and the issuers of the other nodes' certificates.
+     *
+     * @param renewal returns their latest version without blocking; null if they never change
+     */
     public record Credentials(
-            PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+            PrivateKey key,
+            List<X509Certificate> chain,
+            List<X509Certificate> authorities,
+            @Nullable Supplier<Credentials> renewal) {
+        /** Creates credentials that never change. */
+        public Credentials(
+                PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+            this(key, chain, authorities, null);
+        }
+
+        /** Returns the version that a new connection should use. */
+        public Credentials latest() {
+            return renewal == null ? this : renewal.get();
+        }
+
         @Override
         public String toString() {
             return "Credentials[" + chain.getFirst().getSubjectX500Principal() + "]";

@@ -6,11 +6,36 @@ import dev.logkv.server.testing.TestServer;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@code INFO} and the statistics that it reports. */
 class InfoCommandTest {
     @RegisterExtension final TestServer server = new TestServer();
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void info_fieldsThatDashboardsRead_haveValues() {
+        String info =
+                server.client()
+                        .runUntil("INFO", reply -> !reply.contains("instantaneous_ops_per_sec:0"));
+        for (String field :
+                List.of(
+                        "instantaneous_ops_per_sec",
+                        "used_memory_rss",
+                        "used_memory_peak_human",
+                        "total_system_memory")) {
+            assertThat(info).containsPattern(field + ":[1-9]");
+        }
+        assertThat(info)
+                .contains(
+                        "aof_last_write_status:ok",
+                        "used_cpu_user_main_thread:",
+                        "pubsub_clients:0");
+        assertThat(server.run("INFO latencystats"))
+                .containsPattern("latency_percentiles_usec_info:p50=[1-9]");
+    }
 
     @Test
     void info_sections_areSelectedByName() {
@@ -28,9 +53,9 @@ class InfoCommandTest {
                         "Store",
                         "Keyspace");
         assertThat(titles("INFO all"))
-                .hasSize(12)
+                .hasSize(13)
                 .contains("Commandstats")
-                .isEqualTo(titles("INFO default commandstats"));
+                .isEqualTo(titles("INFO default commandstats latencystats"));
         assertThat(titles("INFO cpu SERVER cpu nosuch")).containsExactly("Server", "CPU");
         server.expect(
                 "INFO cluster replication",

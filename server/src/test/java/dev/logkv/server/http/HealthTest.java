@@ -92,7 +92,7 @@ class HealthTest {
     }
 
     private Health health(LogKV store) {
-        return new Health(() -> List.of(store), () -> null, nanos::get);
+        return new Health(() -> List.of(store), () -> null, List::of, nanos::get);
     }
 
     private static String text(Health health) {

@@ -9,17 +9,59 @@ import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.FakeCluster;
+import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the files and the data of the status page. {@link BrowserTest} tests its scripts. */
 class StatusPageTest {
     @RegisterExtension final TestServer server = new TestServer(options -> options.httpPort(0));
+
+    @Test
+    void status_afterUnsupportedCommands_hasTheLatestNamesAsText() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            server.run(i + "x".repeat(1000));
+        }
+        List.of("JSON.GET secret", "json.get secret", "CLIENT Nosuch secret", "<b>\u0001")
+                .forEach(server::run);
+
+        var listed = status(server.server()).getAsJsonArray("unsupported_commands");
+        assertThat(listed).hasSize(64);
+        assertThat(listed.toString())
+                .containsSubsequence("<b>\\\\x01", "client|nosuch", "\"json.get\",\"calls\":2")
+                .doesNotContain("secret", "x".repeat(49));
+
+        server.run("CONFIG RESETSTAT");
+        assertThat(status(server.server()).getAsJsonArray("unsupported_commands")).isEmpty();
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void monitoring_whileTheDirectoryIsMoved_stillAnswers(@TempDir Path parent) throws IOException {
+        Path data = parent.resolve("data");
+        try (var moved =
+                        LogKVServer.start(
+                                data, ServerOptions.builder().port(0).httpPort(0).build());
+                var client = new RespClient(moved.address())) {
+            Path elsewhere = Files.move(data, parent.resolve("elsewhere"));
+
+            assertThat(client.runUntil("INFO", reply -> !reply.contains("store_headroom_bytes")))
+                    .contains("aof_last_write_status:err");
+            assertThat(Http.get(moved, "/health")).startsWith("HTTP/1.1 503");
+            assertThat(status(moved).get("problems").toString()).contains("was moved");
+            Files.move(elsewhere, data);
+        }
+    }
 
     @Test
     void page_andEverythingThatItLoads_areServedFromRelativeAddresses() throws IOException {

@@ -3,7 +3,7 @@
 import { showCharts } from './charts.js';
 import { byId, element, update } from './dom.js';
 import * as format from './format.js';
-import { showCluster, showSlowCommands } from './tables.js';
+import { showCluster, showSlowCommands, showUnsupportedCommands } from './tables.js';
 
 const POLL_MILLIS = 2000;
 const TIMEOUT_MILLIS = 5000;
@@ -102,6 +102,7 @@ function showData() {
   showCluster(cluster);
   showCharts(status);
   showSlowCommands(status);
+  showUnsupportedCommands(status);
 }
 
 function showTiles({ server, cluster, last_minute: minute }) {

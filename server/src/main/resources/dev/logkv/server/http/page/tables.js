@@ -1,4 +1,4 @@
-// The tables of members, shards and slow commands.
+// The tables of members, shards, and slow and unsupported commands.
 
 import { byId, element, update } from './dom.js';
 import * as format from './format.js';
@@ -93,6 +93,17 @@ function replicaState({ role, current, lag, bytes, snapshot_bytes: snapshotBytes
     default:
       return current ? element('span.muted', behind) : element('span.alert', `not caught up, ${behind}`);
   }
+}
+
+export function showUnsupportedCommands({ unsupported_commands: commands }) {
+  const section = byId('unsupported');
+  section.hidden = commands.length === 0;
+  update(section.querySelector('.card'), table([
+    ['Last sent', 'text', (entry) => format.dateAndTime(entry.millis)],
+    ['Calls', 'number', (entry) => format.count(entry.calls)],
+    ['Command', 'command', (entry) => element('code', entry.name)],
+    ['Last client', 'address', (entry) => entry.address],
+  ], commands));
 }
 
 export function showSlowCommands({ slow_commands: commands, slow_threshold_micros: threshold }) {
