@@ -1,13 +1,11 @@
 # The jobs of the scenarios. Each appends to the list "done".
 require 'sidekiq'
 
-Redis.silence_deprecations = true
-
 REDIS = { url: "redis://127.0.0.1:#{ENV.fetch('PORT')}/0" }.freeze
 Sidekiq.configure_client { |config| config.redis = REDIS }
 Sidekiq.configure_server do |config|
   config.redis = REDIS
-  config.options[:poll_interval_average] = 0.2
+  config[:poll_interval_average] = 0.2
 end
 
 class Mail
@@ -24,7 +22,7 @@ class Charge < Mail
   sidekiq_retry_in { 3600 }
 
   def perform(name)
-    raise 'gateway down' unless Sidekiq.redis { |redis| redis.exists?('gateway') }
+    raise 'gateway down' unless Sidekiq.redis { |redis| redis.get('gateway') }
 
     super
   end

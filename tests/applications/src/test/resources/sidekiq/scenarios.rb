@@ -22,7 +22,7 @@ def schedule
   assert_equal [['later']], Sidekiq::ScheduledSet.new.map(&:args)
   Sidekiq::ScheduledSet.new.first.reschedule(Time.now)
   await(['soon ✓', 'later']) { done }
-  assert_equal [%w[critical default]], Sidekiq::ProcessSet.new.map { |process| process['queues'] }
+  assert_equal [%w[critical default]], Sidekiq::ProcessSet.new.map(&:queues)
 end
 
 def retries
@@ -52,5 +52,14 @@ def enqueue
 end
 
 def drain = await(['urgent'] + (1..200).map { |n| "mail #{n}" }) { done }
+
+# What the web interface shows.
+def metrics
+  result = Sidekiq::Metrics::Query.new.for_job('Mail', minutes: 10).job_results.fetch('Mail')
+  assert_equal 201, result.totals['p']
+  assert_equal 201, result.hist.values.flatten.sum
+  assert_equal [], %w[redis_version uptime_in_days connected_clients used_memory_human used_memory_peak_human] -
+                   Sidekiq.default_configuration.redis_info.keys
+end
 
 send(ARGV.fetch(0))

@@ -1,7 +1,6 @@
 # The job of SentinelFailoverTest and, as a program, its producer.
 require 'sidekiq'
 
-Redis.silence_deprecations = true
 Sidekiq.logger.level = Logger::WARN
 $stdout.sync = true
 eval(ENV.fetch('CONFIGURATION'))
@@ -21,7 +20,7 @@ if $PROGRAM_NAME == __FILE__
 
     Numbered.perform_async(number)
     puts "acknowledged #{number}"
-  rescue Redis::BaseConnectionError => e
+  rescue RedisClient::ConnectionError => e
     puts "refused #{number} #{e.inspect}"
   end
 end

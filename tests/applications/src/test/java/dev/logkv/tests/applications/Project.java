@@ -23,6 +23,15 @@ final class Project {
         }
     }
 
+    /**
+     * Returns Sidekiq's directory. Earlier versions than 8 send other commands, so they are
+     * refused.
+     */
+    static Path sidekiq() {
+        Program.require("ruby-sidekiq", "ruby", "-e", "gem 'sidekiq', '>= 8'");
+        return directory("sidekiq");
+    }
+
     /** Returns BullMQ's directory, with the packages of its lock file installed. */
     static Path bullMq() {
         Path directory = directory("bullmq");

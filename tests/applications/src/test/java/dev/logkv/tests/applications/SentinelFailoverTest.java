@@ -55,8 +55,7 @@ class SentinelFailoverTest {
 
     @Test
     void sidekiq_leaderKilled_performsEveryAcknowledgedJob() throws IOException {
-        Program.require("ruby-sidekiq", "sidekiq", "--version");
-        Path project = Project.directory("sidekiq");
+        Path project = Project.sidekiq();
         assertNoJobLost(
                 "Sidekiq",
                 launch(project, "ruby", "ruby", "sentinel.rb"),

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Sidekiq. The assertions are in {@code sidekiq/scenarios.rb}. */
 @Tag("slow")
 class SidekiqTest {
-    private static final Path PROJECT = Project.directory("sidekiq");
+    private static Path project;
 
     @RegisterExtension final TestServer server = new TestServer();
 
     @BeforeAll
     static void requirePrograms() {
-        Program.require("ruby-sidekiq", "sidekiq", "--version");
+        project = Project.sidekiq();
     }
 
     @Test
@@ -28,6 +28,18 @@ class SidekiqTest {
     void job_thatKeepsFailing_isRetriedUntilItIsDead() {
         startWorker();
         run("retries");
+    }
+
+    /**
+     * A worker stores its histograms with {@code BITFIELD} when it stops, and only logs a failure.
+     */
+    @Test
+    void metrics_ofFinishedJobs_areStored() {
+        run("enqueue");
+        Program worker = startWorker();
+        run("drain");
+        worker.terminate();
+        run("metrics");
     }
 
     /** After SIGKILL, Sidekiq loses a running job on any server. */
@@ -51,10 +63,10 @@ class SidekiqTest {
 
     private Program startWorker() {
         return server.launch(
-                PROJECT, "sidekiq", "-r./jobs.rb", "-qcritical", "-qdefault", "-c1", "-t1");
+                project, "sidekiq", "-r./jobs.rb", "-qcritical", "-qdefault", "-c1", "-t1");
     }
 
     private void run(String scenario) {
-        server.launch(PROJECT, "ruby", "scenarios.rb", scenario).finish();
+        server.launch(project, "ruby", "scenarios.rb", scenario).finish();
     }
 }
