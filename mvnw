@@ -117,6 +117,12 @@ CYGWIN* | MINGW*) ;; # there JAVA_HOME has to be set by hand
   export JAVA_HOME
   ;;
 esac
+# The build selects the collector of its JVMs, which refuse to start with a second one.
+for variable in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+  if value=$(printenv "$variable"); then
+    export "$variable=$(printf '%s\n' "$value" | sed -E 's/-XX:\+Use(G1|Z|Parallel|Shenandoah|Epsilon)GC//g')"
+  fi
+done
 # ---- end of the addition
 
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties

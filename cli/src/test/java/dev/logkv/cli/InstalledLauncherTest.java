@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the installed launcher script with a fake JVM that records its arguments. */
 @DisabledOnOs(OS.WINDOWS) // a shell script
@@ -25,6 +27,7 @@ class InstalledLauncherTest {
     private Path launcher;
     private Path jdk;
     private Path home;
+    private Map<String, String> userVariables = Map.of();
 
     @BeforeEach
     void install() throws IOException {
@@ -46,6 +49,37 @@ class InstalledLauncherTest {
         home = Files.createDirectory(temp.resolve("a home"));
         jdk = temp.toRealPath().resolve("a jre");
         installRuntime("25.0.3+9");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "JAVA_TOOL_OPTIONS",
+                "JDK_JAVA_OPTIONS",
+                "_JAVA_OPTIONS",
+                "LOGKV_JAVA_OPTIONS"
+            })
+    void defaults_yieldToTheUsersOptions(String variable) throws Exception {
+        String[] defaults = {
+            "-XX:+UseSerialGC",
+            "-Xmn32m",
+            "-XX:MinRAMPercentage=25",
+            "-XX:-UsePerfData",
+            "-XX:LoopOptsCount=5",
+            "-Xlog:disable",
+            "-Xshare:auto"
+        };
+        userVariables = Map.of(variable, "-Dunrelated=-Xmx");
+        assertThat(run(launcher, "serve")).contains(defaults);
+
+        Files.writeString(temp.resolve("options"), "# -XX:LoopUnrollLimit=9\n-XX:+UseG1GC\n");
+        userVariables =
+                Map.of(
+                        variable,
+                        "-XX:VMOptionsFile=options '-XX:MaxRAMPercentage=70' -XX:+UsePerfData -XX:LoopOptsCount=9 -Xlog:gc* -Xshare:off");
+        assertThat(run(launcher, "serve"))
+                .doesNotContain(defaults)
+                .contains("-XX:LoopUnrollLimit=0");
     }
 
     @Test
@@ -156,6 +190,7 @@ class InstalledLauncherTest {
         variables.put("LOGKV_JDK_DIRS", temp.resolve("missing").toString());
         builder.environment().clear();
         builder.environment().putAll(variables);
+        builder.environment().putAll(userVariables);
         return builder.directory(temp.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(temp.resolve("out").toFile())

@@ -3,6 +3,7 @@ package dev.logkv.cli.demo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Builds command lines that run a class of this program in a child process, on the same JVM. */
 final class ChildJava {
@@ -12,7 +13,11 @@ final class ChildJava {
     static List<String> command(List<String> options, String mainClass, List<String> arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
+        // The child inherits these variables, and would refuse to start with two collectors.
+        if (Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                .allMatch(name -> System.getenv(name) == null)) {
+            command.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
+        }
         command.addAll(options);
         String classPath = System.getProperty("java.class.path", "");
         if (!classPath.isEmpty()) {
