@@ -4,6 +4,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Options;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Output;
@@ -73,6 +74,9 @@ final class PlainGet {
             }
             Bucket entries = session.db().bucket(bucket);
             value = entries.get(KeyText.parse(key, false));
+            if (value == null && ReservedBuckets.mayBeMeant(session.db(), bucket)) {
+                return -1;
+            }
         } catch (RuntimeException | OutOfMemoryError e) {
             return -1; // the full command reports the error
         }

@@ -2,7 +2,9 @@ package dev.logkv.cli.command;
 
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
+import dev.logkv.cli.console.Streams;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -42,6 +44,21 @@ public final class ReservedBuckets {
         if (contains(name) && areUsed(db)) {
             throw CommandFailure.usage(refusal(name));
         }
+    }
+
+    /**
+     * Explains why a command has found nothing in a bucket, if the user may have meant Redis keys.
+     */
+    public static void explainMiss(LogKV db, String bucket, Streams streams) {
+        if (mayBeMeant(db, bucket)) {
+            streams.say(
+                    "nothing found in the default bucket; this store's Redis keys are kept apart, so use 'logkv serve' and a Redis client for them");
+        }
+    }
+
+    /** Returns whether a bucket is the default one of a store with Redis keys. It reads no data. */
+    public static boolean mayBeMeant(LogKV db, String bucket) {
+        return bucket.isEmpty() && db.bucketNames().containsAll(List.of("redis.keys", STATE));
     }
 
     /** Returns the reason for refusing a write to a reserved bucket. */

@@ -8,6 +8,7 @@ import dev.logkv.Range;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BoundArguments;
 import dev.logkv.cli.option.BucketArguments;
@@ -118,6 +119,7 @@ public final class DeleteCommand implements Callable<Integer> {
         try (Stores.Session session = store.openExisting()) {
             Bucket target = target(session.db());
             remove(
+                    session.db(),
                     () -> EntryCount.of(target, range),
                     () -> target.deleteRange(range, sync.durability()));
         }
@@ -131,6 +133,7 @@ public final class DeleteCommand implements Callable<Integer> {
             LogKV db = session.db();
             Bucket target = target(db);
             remove(
+                    db,
                     () -> countExisting(target, keyBytes),
                     () ->
                             db.write(
@@ -159,8 +162,8 @@ public final class DeleteCommand implements Callable<Integer> {
         }
     }
 
-    private void remove(Supplier<EntryCount> counter, Runnable deletion) {
-        String summary = quiet.isSet() ? null : summary(counter);
+    private void remove(LogKV db, Supplier<EntryCount> counter, Runnable deletion) {
+        String summary = quiet.isSet() ? null : summary(db, counter);
         deletion.run();
         if (summary != null) {
             context.streams().say(summary);
@@ -168,9 +171,12 @@ public final class DeleteCommand implements Callable<Integer> {
     }
 
     /** A count that fails must not prevent the deletion, which is how corruption is cleared. */
-    private static String summary(Supplier<EntryCount> counter) {
+    private String summary(LogKV db, Supplier<EntryCount> counter) {
         try {
             EntryCount count = counter.get();
+            if (count.number() == 0) {
+                ReservedBuckets.explainMiss(db, bucket.name(), context.streams());
+            }
             return "removed " + count + (count.number() == 1 ? " key" : " keys");
         } catch (LogKVException.Corruption cause) {
             return "removed the range; its keys could not be counted: " + cause.getMessage();

@@ -4,6 +4,7 @@ import dev.logkv.Entry;
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.BucketArguments;
@@ -67,6 +68,9 @@ public final class GetCommand implements Callable<Integer> {
                 return ExitCodes.ABSENT;
             }
             entry = bucket.existing(db).entry(keyBytes);
+            if (entry == null) {
+                ReservedBuckets.explainMiss(db, bucket.name(), context.streams());
+            }
         }
         if (entry == null) {
             return context.absent("there is no key '" + key + "'");

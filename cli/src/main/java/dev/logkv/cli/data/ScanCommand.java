@@ -4,6 +4,7 @@ import dev.logkv.Cursor;
 import dev.logkv.Range;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.BucketArguments;
@@ -52,12 +53,17 @@ public final class ScanCommand implements Callable<Integer> {
         Output out = context.streams().out();
         try (Stores.Session session = store.openToRead();
                 Cursor cursor = bucket.existing(session.db()).scan(range)) {
+            boolean isEmpty = true;
             while (cursor.next()) {
+                isEmpty = false;
                 context.streams().checkInterrupted();
                 String key = hex.show(cursor.key());
                 out.line(keysOnly ? key : key + '\t' + hex.show(cursor.value()));
             }
             out.flush();
+            if (isEmpty) {
+                ReservedBuckets.explainMiss(session.db(), bucket.name(), context.streams());
+            }
         }
         return ExitCodes.OK;
     }

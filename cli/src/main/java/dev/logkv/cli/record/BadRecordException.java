@@ -41,6 +41,15 @@ public final class BadRecordException extends Exception {
         return new BadRecordException(place, problem, Kind.SKIPPABLE, "");
     }
 
+    /** A row with too few fields, which are omitted on purpose or by a truncation. */
+    static BadRecordException shortRow(String place, String problem) {
+        return new BadRecordException(
+                place,
+                problem,
+                Kind.SKIPPABLE,
+                SKIP + ", or --short-rows if rows omit their empty last fields");
+    }
+
     /** A record above the length limit. It may be endless, so it cannot be skipped. */
     static BadRecordException tooLong(String place) {
         return finalAt(

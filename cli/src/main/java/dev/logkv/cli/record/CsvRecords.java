@@ -33,6 +33,7 @@ public final class CsvRecords implements RecordReader {
     private final QuoteCheck quotes;
     private final CsvRows rows;
     private final KeyRule rule;
+    private final boolean hasShortRows;
     private final CsvHeader header;
     private final String headerPlace;
     private final List<String> columns;
@@ -59,6 +60,7 @@ public final class CsvRecords implements RecordReader {
     public CsvRecords(InputStream in, KeyRule rule, ReadOptions options)
             throws IOException, BadRecordException {
         this.rule = rule;
+        hasShortRows = options.hasShortRows();
         boolean hasKey = !rule.columns().isEmpty();
         List<List<String>> headers = hasKey ? List.of(rule.columns()) : PAIR_HEADERS;
         Beginning start = Beginning.of(ByteOrderMark.skip(in));
@@ -142,13 +144,20 @@ public final class CsvRecords implements RecordReader {
     private void checkWidth(CsvRow row) throws BadRecordException {
         boolean mayHaveUnnamed = keyColumns.length > 0 && row.size() <= header.names().size();
         row.shorten(columns.size());
+        if (hasShortRows) {
+            row.pad(columns.size());
+        }
         if (row.size() == columns.size() || (row.size() > columns.size() && mayHaveUnnamed)) {
             return;
         }
         String problem =
                 "%s columns, but %s names %s".formatted(row.size(), headerPlace, columns.size());
-        throw row.hasQuotes()
-                ? quotes.bad(place(), problem)
+        boolean isShort = row.size() < columns.size();
+        if (row.hasQuotes() && quotes.isInDoubt()) {
+            throw quotes.bad(place(), isShort ? problem + " (--short-rows accepts that)" : problem);
+        }
+        throw isShort
+                ? BadRecordException.shortRow(place(), problem)
                 : BadRecordException.at(place(), problem);
     }
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,22 +122,32 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return hasNeedlessQuotes;
     }
 
-    /** Returns how many lines of the row would have either number of fields if quotes were text. */
-    int linesWithFields(int one, int other) {
+    /**
+     * Returns how many lines of the row would have a fitting number of fields if quotes were text.
+     */
+    int linesWithFields(IntPredicate fits) {
         int lines = 0;
         int fields = 0;
         for (int field = 0; field < count; field++) {
             fields++;
             for (int i = start(field); i < ends[field]; i++) {
                 if (bytes[i] == '\n' || bytes[i] == '\r') {
-                    lines += fields == one || fields == other ? 1 : 0;
+                    lines += fits.test(fields) ? 1 : 0;
                     fields = 1;
                 } else if (bytes[i] == separator) {
                     fields++;
                 }
             }
         }
-        return lines + (fields == one || fields == other ? 1 : 0);
+        return lines + (fits.test(fields) ? 1 : 0);
+    }
+
+    /** Appends empty fields, up to the given size. */
+    void pad(int size) {
+        char[] empty = {};
+        while (count < size) {
+            add(empty, 0, 0);
+        }
     }
 
     /** Drops trailing empty fields, down to the given size. */

@@ -1,6 +1,7 @@
 package dev.logkv.cli.record;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuoteCheck {
 
+    private final boolean hasShortRows;
     private boolean isInDoubt;
     private @Nullable String firstNeedless;
 
     QuoteCheck(ReadOptions options, char separator) {
+        hasShortRows = options.hasShortRows();
         isInDoubt =
                 options.quotes() == ReadOptions.Quotes.UNKNOWN
                         && separator != ','
@@ -34,7 +37,12 @@ final class QuoteCheck {
         if (!isInDoubt || !row.hasQuotes()) {
             return;
         }
-        if (row.linesWithFields(header.required(), header.names().size()) > 1) {
+        IntPredicate fits =
+                fields ->
+                        fields == header.required()
+                                || fields == header.names().size()
+                                || (hasShortRows && fields < header.required());
+        if (row.linesWithFields(fits) > 1) {
             throw BadRecordException.finalAt(
                     "line " + line,
                     "a quote joins several lines that could each be a row; use --no-quotes if"
@@ -43,6 +51,10 @@ final class QuoteCheck {
         if (firstNeedless == null && row.hasNeedlessQuotes()) {
             firstNeedless = "line " + line;
         }
+    }
+
+    boolean isInDoubt() {
+        return isInDoubt;
     }
 
     /** Returns the failure of a row that may have been caused by a quote. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasHeader whether a table has a header
  * @param linesToSkip the number of lines before the table
  * @param quotes what a quote at the start of a field means
+ * @param hasShortRows whether a row may omit its last fields, which are then empty
  * @param hasDuplicateRule whether the user has chosen how to handle duplicate keys
  * @param ldbTtl the TTL of the dumped RocksDB database: zero if unlimited, null if its values have
  *     no write times
@@ -24,6 +25,7 @@ public record ReadOptions(
         boolean hasHeader,
         int linesToSkip,
         Quotes quotes,
+        boolean hasShortRows,
         boolean hasDuplicateRule,
         @Nullable Duration ldbTtl) {
 
@@ -39,11 +41,15 @@ public record ReadOptions(
 
     /** No options: everything is detected. */
     public static final ReadOptions NONE =
-            new ReadOptions(null, null, null, true, 0, Quotes.UNKNOWN, false, null);
+            new ReadOptions(null, null, null, true, 0, Quotes.UNKNOWN, false, false, null);
 
     /** Whether any option is set that applies only to tables. */
     boolean isOfTable() {
-        return separator != null || !hasHeader || linesToSkip > 0 || quotes != Quotes.UNKNOWN;
+        return separator != null
+                || !hasHeader
+                || linesToSkip > 0
+                || quotes != Quotes.UNKNOWN
+                || hasShortRows;
     }
 
     /** Returns the quote character for the parser, which sees only characters below 256. */
@@ -61,6 +67,7 @@ public record ReadOptions(
                         hasHeader,
                         linesToSkip,
                         quotes,
+                        hasShortRows,
                         hasDuplicateRule,
                         ldbTtl)
                 : this;

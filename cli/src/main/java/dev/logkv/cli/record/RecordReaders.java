@@ -20,7 +20,7 @@ public final class RecordReaders {
             throws IOException, BadRecordException {
         if (format != RecordFormat.CSV && format != RecordFormat.TSV && options.isOfTable()) {
             throw new IllegalArgumentException(
-                    "--separator, --no-header, --skip-lines and --quotes are for tables, and this is "
+                    "--separator, --no-header, --skip-lines, --short-rows and --quotes are for tables, and this is "
                             + format);
         }
         if (options.ldbTtl() != null

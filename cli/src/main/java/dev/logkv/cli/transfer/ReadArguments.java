@@ -70,6 +70,12 @@ final class ReadArguments {
     private boolean hasNoQuotes;
 
     @Option(
+            names = "--short-rows",
+            description =
+                    "Rows may omit their last fields, which are then empty. Default: such a row is refused.")
+    private boolean hasShortRows;
+
+    @Option(
             names = "--ldb-ttl",
             paramLabel = "TIME",
             converter = TtlConverter.class,
@@ -152,6 +158,7 @@ final class ReadArguments {
                 !hasNoHeader,
                 linesToSkip,
                 quotes,
+                hasShortRows,
                 hasDuplicateRule,
                 ldbTtl);
     }

@@ -34,6 +34,19 @@ class ReservedBucketsTest {
     }
 
     @Test
+    void miss_inTheDefaultBucket_saysThatRedisKeysAreApart() {
+        assertThat(
+                        List.of(
+                                Cli.run("get", store, "n"),
+                                Cli.run("scan", store),
+                                Cli.run("delete", store, "n")))
+                .allSatisfy(
+                        result -> assertThat(result.err()).contains("Redis keys are kept apart"))
+                .map(Cli.Result::exitCode)
+                .containsExactly(ExitCodes.ABSENT, ExitCodes.OK, ExitCodes.OK);
+    }
+
+    @Test
     void names_areThoseThatTheServerUses() {
         assertThat(used).hasSize(4).allMatch(ReservedBuckets::contains);
     }

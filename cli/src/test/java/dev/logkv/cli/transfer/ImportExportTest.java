@@ -226,7 +226,7 @@ class ImportExportTest {
                 .isEqualTo(
                         "logkv: "
                                 + file
-                                + ": line 4: 1 columns, but the first line names 2; records stored before it: 2; use --skip-bad to skip it\n");
+                                + ": line 4: 1 columns, but the first line names 2; records stored before it: 2; use --skip-bad to skip it, or --short-rows if rows omit their empty last fields\n");
         assertThat(Cli.run("scan", store).out().lines()).hasSize(2);
     }
 
