@@ -8,7 +8,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -76,8 +75,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
                 tls,
                 () -> clients.countMax() + REFUSED_CONNECTIONS_MAX,
                 channel -> {
-                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
                     if (channel instanceof SocketChannel tcp) {
+                        tcp.config().setAllowHalfClosure(true);
                         KeepAlive.enable(tcp, clients.keepAliveSeconds());
                     }
                     channel.pipeline()

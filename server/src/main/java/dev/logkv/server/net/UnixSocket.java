@@ -58,6 +58,7 @@ public record UnixSocket(Path file, int mode) {
         ChannelFuture bound =
                 bootstrap
                         .channelFactory(factory)
+                        .handler(new UnixConnection.Acceptor())
                         .bind(UnixDomainSocketAddress.of(file))
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {

@@ -51,6 +51,8 @@ class SocketsTest {
                 .contains(" addr=" + file + ":0 ", "flags=U")
                 .endsWith("z\r\n");
 
+        assertThat(exchange(file, "QUIT\nPING\n")).isEqualTo("+OK\r\n");
+
         server.server().close();
         assertThat(file).doesNotExist();
     }
