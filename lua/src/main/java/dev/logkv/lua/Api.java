@@ -32,6 +32,7 @@ final class Api {
     static final MemorySegment GETMETATABLE = Native.lua("lua_getmetatable");
     static final MemorySegment GETSTACK = Native.lua("lua_getstack");
     static final MemorySegment GETTOP = Native.lua("lua_gettop");
+    static final MemorySegment GETUPVALUE = Native.lua("lua_getupvalue");
     static final MemorySegment INSERT = Native.lua("lua_insert");
     static final MemorySegment ISCFUNCTION = Native.lua("lua_iscfunction");
     static final MemorySegment ISNUMBER = Native.lua("lua_isnumber");
@@ -60,6 +61,7 @@ final class Api {
     static final MemorySegment REMOVE = Native.lua("lua_remove");
     static final MemorySegment RESUME = Native.lua("lua_resume");
     static final MemorySegment SETALLOCF = Native.lua("lua_setallocf");
+    static final MemorySegment SETFENV = Native.lua("lua_setfenv");
     static final MemorySegment SETFIELD = Native.lua("lua_setfield");
     static final MemorySegment SETHOOK = Native.lua("lua_sethook");
     static final MemorySegment SETLEVEL = Native.lua("lua_setlevel");

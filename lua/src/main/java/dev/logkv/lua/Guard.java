@@ -49,6 +49,7 @@ final class Guard implements AutoCloseable {
     // Written under this object's lock, by the script's thread.
     private long running; // the Lua thread that executes, or 0 between runs
     private long deadline;
+    private boolean isLoading;
 
     private long startBytes;
     private long ceilingBytes = UNLIMITED;
@@ -67,7 +68,13 @@ final class Guard implements AutoCloseable {
     }
 
     /** Starts a run, or a compilation. */
-    synchronized void start() {
+    void start() {
+        start(false);
+    }
+
+    /** Starts a run, which may be that of a library's own code. */
+    synchronized void start(boolean loads) {
+        isLoading = loads;
         startBytes = usedBytes();
         ceilingBytes = startBytes + memoryBytes;
         collectAtBytes = startBytes + memoryBytes / 2;
@@ -87,12 +94,7 @@ final class Guard implements AutoCloseable {
         ceilingBytes = UNLIMITED;
         collectAtBytes = UNLIMITED;
         if (aborted || usedBytes() - startBytes > GARBAGE_BYTES_MAX) {
-            // Each collection only halves Lua's string table and concatenation buffer.
-            long before;
-            do {
-                before = usedBytes();
-                collect();
-            } while (before - usedBytes() > CHECK_BYTES);
+            collectFully();
         }
     }
 
@@ -139,6 +141,18 @@ final class Guard implements AutoCloseable {
         if (usedBytes() + bytes > collectAtBytes) {
             collect();
             if (usedBytes() + bytes > ceilingBytes) {
+                throw outOfMemory();
+            }
+        }
+    }
+
+    /**
+     * Fails if the whole heap exceeds the limit. Otherwise each run could retain that much more.
+     */
+    void limitRetained() {
+        if (usedBytes() > memoryBytes) {
+            collectFully();
+            if (usedBytes() > memoryBytes) {
                 throw outOfMemory();
             }
         }
@@ -218,14 +232,30 @@ final class Guard implements AutoCloseable {
         return 0;
     }
 
+    /** Each collection only halves Lua's string table and concatenation buffer. */
+    private void collectFully() {
+        long before;
+        do {
+            before = usedBytes();
+            collect();
+        } while (before - usedBytes() > CHECK_BYTES);
+    }
+
+    private ScriptException outOfTime() {
+        String limit = "time limit of " + limits.time().toMillis() + " ms (--script-time)";
+        return isLoading
+                ? new ScriptException(
+                        "ERR FUNCTION LOAD timeout: the library exceeded the " + limit)
+                : exceeded(limit);
+    }
+
     private synchronized void watch() {
         try {
             while (true) {
                 // A run that starts during the wait has its deadline after the end of the wait.
                 long left = running == 0 ? timeNanos : deadline - System.nanoTime();
                 if (running != 0 && left <= 0) {
-                    long millis = limits.time().toMillis();
-                    abort(exceeded("time limit of " + millis + " ms (--script-time)"));
+                    abort(outOfTime());
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, WATCH_NANOS_MIN));
             }

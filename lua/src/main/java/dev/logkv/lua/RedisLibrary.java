@@ -42,17 +42,23 @@ final class RedisLibrary {
         machine.define("error_reply", RedisLibrary::errorReply);
         machine.define("status_reply", RedisLibrary::statusReply);
         machine.define("sha1hex", RedisLibrary::sha1);
-        machine.define("log", RedisLibrary::log);
         machine.define("set_repl", RedisLibrary::setReplication);
         machine.define("replicate_commands", lua -> result(lua, true));
         machine.define("breakpoint", lua -> result(lua, false));
         machine.define("debug", _ -> 0);
 
         Stack lua = machine.main();
-        number(lua, "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
         number(lua, "REPL_NONE", "REPL_AOF", "REPL_REPLICA", "REPL_ALL");
         lua.getField("REPL_REPLICA");
         lua.setField("REPL_SLAVE");
+        defineCommon(machine);
+    }
+
+    /** Defines what the code of a library may also use while it is loaded. */
+    static void defineCommon(Machine machine) {
+        machine.define("log", RedisLibrary::log);
+        Stack lua = machine.main();
+        number(lua, "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
         lua.push("7.2.11");
         lua.setField("REDIS_VERSION");
         lua.push(0x07_02_0b);
@@ -226,7 +232,7 @@ final class RedisLibrary {
         return 1;
     }
 
-    private static LuaError error(Stack lua, String message) {
+    static LuaError error(Stack lua, String message) {
         pushError(lua, "ERR " + message);
         return LuaError.ofTop();
     }

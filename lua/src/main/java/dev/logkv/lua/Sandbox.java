@@ -28,11 +28,14 @@ final class Sandbox {
 
     private final Machine machine;
     private final Stack lua;
+    private final boolean forFunctions;
     private final RedisLibrary redis;
     private final JsonLibrary json;
     private final RandomLibrary random = new RandomLibrary();
 
-    Sandbox(Machine machine, Interpreter.Limits limits) {
+    /** A function gets its input as two arguments, and a script as two globals. */
+    Sandbox(Machine machine, Interpreter.Limits limits, boolean forFunctions) {
+        this.forFunctions = forFunctions;
         this.machine = machine;
         lua = machine.main();
         redis = new RedisLibrary(limits);
@@ -52,36 +55,54 @@ final class Sandbox {
         extend("struct", StructLibrary::define);
         extend("bit", BitLibrary::define);
 
-        lua.pushTable(0, 1);
-        machine.define("__index", Sandbox::missingGlobal);
-        Native.call(Api.SETMETATABLE, lua.state(), -2);
+        rejectMissingFields(machine);
         leave();
         freeze(new HashSet<>());
         lua.push("");
         freeze(new HashSet<>());
     }
 
-    /** Prepares a run. */
-    void enter(Interpreter.Invocation invocation) {
+    /** Prepares a run, and returns the number of arguments that it has pushed. */
+    int enter(Interpreter.Invocation invocation) {
         redis.reset(invocation);
         json.reset();
         random.reset(invocation.randomSeed());
         pushList(invocation.keys());
         pushList(invocation.arguments());
+        if (forFunctions) {
+            return 2;
+        }
         setInput();
+        return 0;
     }
 
     /** Drops the references to a run's values. It allocates nothing, so it cannot fail. */
     void leave() {
         redis.reset(null);
-        lua.push(false);
-        lua.push(false);
-        setInput();
+        if (!forFunctions) {
+            lua.push(false);
+            lua.push(false);
+            setInput();
+        }
     }
 
     /** Returns whether the script has called {@code redis.setresp(3)}. */
     boolean usesResp3() {
         return redis.usesResp3();
+    }
+
+    /** Makes it an error to read a field that the table on top lacks. */
+    static void rejectMissingFields(Machine machine) {
+        machine.main().pushTable(0, 1);
+        machine.define("__index", Sandbox::missingGlobal);
+        Native.call(Api.SETMETATABLE, machine.main().state(), -2);
+    }
+
+    /** Pops a table into the registry, read-only with all that it reaches. Returns its position. */
+    int retainFrozen() {
+        lua.pushCopy(-1);
+        freeze(new HashSet<>());
+        return machine.retain();
     }
 
     private void pushList(List<byte[]> values) {
@@ -150,7 +171,7 @@ final class Sandbox {
         lua.pop(1);
     }
 
-    private void setReadOnly(int table, boolean isReadOnly) {
+    void setReadOnly(int table, boolean isReadOnly) {
         Native.call(Api.ENABLEREADONLYTABLE, lua.state(), table, isReadOnly ? 1 : 0);
     }
 

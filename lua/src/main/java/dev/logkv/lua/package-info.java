@@ -1,6 +1,6 @@
 /**
- * Runs the scripts of {@code EVAL} on the native Lua 5.1 library, through {@code
- * java.lang.foreign}. This package is not an API.
+ * Runs the scripts of {@code EVAL} and the functions of {@code FCALL} on the native Lua 5.1
+ * library, through {@code java.lang.foreign}. This package is not an API.
  *
  * <p>Lua raises an error by unwinding the C stack, which crashes the JVM if it crosses a Java
  * frame. Three rules prevent that:

@@ -8,6 +8,7 @@ import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.RespClient;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,24 @@ class CacheMissTest {
         client.close();
         server.close();
         store.close();
+    }
+
+    @Test
+    void functions_thatMiss_changeVariablesAndAreMonitoredOnce() {
+        client.call(
+                "FUNCTION",
+                "LOAD",
+                FunctionsTest.library("f", "n = n + 1 redis.call('GET', 'k') return n"));
+        client.call(
+                "FUNCTION", "LOAD", FunctionsTest.library("g", "return redis.call('INCR', 'k')"));
+        try (var monitor = new RespClient(server.address())) {
+            monitor.run("MONITOR");
+
+            assertThat(client.run("FCALL f 0")).isEqualTo(":1");
+            assertThat(client.run("FCALL g 0")).isEqualTo(":1");
+            assertThat(Stream.generate(monitor::read).limit(4).map(line -> line.split("\"")[1]))
+                    .containsExactly("FCALL", "GET", "FCALL", "INCR");
+        }
     }
 
     @Test

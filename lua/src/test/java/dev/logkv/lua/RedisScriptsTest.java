@@ -29,15 +29,28 @@ class RedisScriptsTest {
     @TempDir private Path directory;
 
     @Test
-    void scriptingUnit_onLogKV_failsOnlyTheListedTests() throws IOException {
-        List<String> units = List.of("scripting");
-        new SuiteComparison(getClass(), directory, OPTIONS).verify(units, units, 90);
+    void unitsWithScripts_onLogKV_failOnlyTheListedTests() throws IOException {
+        List<String> units = List.of("scripting", "functions", "introspection", "latency-monitor");
+        String selected = System.getProperty("logkv.redis.scriptUnits", String.join(",", units));
+        new SuiteComparison(getClass(), directory, OPTIONS)
+                .verify(List.of(selected.split(",")), units, 90);
     }
 
     @Test
     void recordedReplies_areThoseOfRedis() throws IOException {
         try (var redis = new RedisProcess(directory)) {
             Examples.verifyReplies(redis.address());
+        }
+    }
+
+    @Test
+    void functionsAndTools_replyLikeRedis() throws IOException {
+        try (var redis = new RedisProcess(directory);
+                var server = LogKVServer.start(directory.resolve("store"), OPTIONS);
+                var comparison = new FunctionComparison(redis.address(), server.address())) {
+            for (int seed = 1; seed <= SEEDS; seed++) {
+                comparison.run(seed);
+            }
         }
     }
 

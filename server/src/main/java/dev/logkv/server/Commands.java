@@ -14,6 +14,7 @@ import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.ConfigCommands;
 import dev.logkv.server.control.ConnectionCommands;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.FunctionCommands;
 import dev.logkv.server.control.InfoCommand;
 import dev.logkv.server.control.LatencyCommands;
 import dev.logkv.server.control.MemoryCommands;
@@ -27,6 +28,7 @@ import dev.logkv.server.control.ShutdownCommand;
 import dev.logkv.server.control.TrackingCommands;
 import dev.logkv.server.control.TransactionCommands;
 import dev.logkv.server.node.Node;
+import dev.logkv.server.script.Functions;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.type.bucket.BucketCommands;
 import dev.logkv.server.type.generic.KeyCommands;
@@ -63,6 +65,7 @@ final class Commands {
             Node node,
             Deployment deployment,
             @Nullable Scripts scripts,
+            @Nullable Functions functions,
             ShutdownCommand shutdown,
             PersistenceCommands persistence) {}
 
@@ -76,7 +79,13 @@ final class Commands {
         declare(
                 core.commands(),
                 Receiver.of(
-                        new Server(node, deployment, core.scripts(), core.shutdown(), persistence)),
+                        new Server(
+                                node,
+                                deployment,
+                                core.scripts(),
+                                core.functions(),
+                                core.shutdown(),
+                                persistence)),
                 deployment.cluster() != null,
                 deployment.sentinelName() != null);
     }
@@ -154,6 +163,7 @@ final class Commands {
 
         TransactionCommands.declare(table);
         ScriptCommands.declare(table, server.map(s -> new ScriptCommands(s.scripts())));
+        FunctionCommands.declare(table, server.map(s -> new FunctionCommands(s.functions())));
         PubSubCommands.declare(table, node.map(n -> new PubSubCommands(n.pubSub())));
         BucketCommands.declare(table);
     }

@@ -11,10 +11,12 @@ import dev.logkv.server.node.Stores;
 import dev.logkv.server.routing.Admission;
 import dev.logkv.server.routing.ClusterObserver;
 import dev.logkv.server.routing.Lanes;
+import dev.logkv.server.script.Functions;
 import dev.logkv.server.script.ScriptRules;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Interpreter;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ final class Core {
     private final Lanes lanes;
     private final CommandTable commands = new CommandTable();
     private final @Nullable Scripts scripts;
+    private final @Nullable Functions functions;
     private final ShutdownCommand shutdown = new ShutdownCommand();
     private final Admission admission;
     private final ClusterObserver observer;
@@ -63,6 +66,10 @@ final class Core {
                                 node.statistics(),
                                 node.failures(),
                                 commandBytesMax);
+        functions =
+                interpreter == null
+                        ? null
+                        : new Functions(interpreter, Objects.requireNonNull(scripts));
     }
 
     Node node() {
@@ -84,6 +91,11 @@ final class Core {
     /** Returns null if scripts are disabled. */
     @Nullable Scripts scripts() {
         return scripts;
+    }
+
+    /** Returns null if scripts are disabled. */
+    @Nullable Functions functions() {
+        return functions;
     }
 
     /** Starts the lanes, and then the cluster. */

@@ -151,7 +151,7 @@ class ScriptExecutionTest {
                         "EVAL PING 0",
                         "SCRIPT FLUSH",
                         "SUBSCRIBE c",
-                        "BLPOP q 0",
+                        "FUNCTION FLUSH",
                         "AUTH x",
                         "CLIENT ID",
                         "KV.COMPACT START",

@@ -107,9 +107,12 @@ public final class Command {
     }
 
     public boolean isAllowedInScripts() {
-        return scope == Scope.KEY
-                ? !has(Flag.RUNS_SCRIPT) && !has(Flag.NOT_IN_SCRIPTS)
-                : has(Flag.IN_SCRIPTS);
+        return usesOnlyItsCall() || has(Flag.IN_SCRIPTS);
+    }
+
+    /** Returns whether it works on stored data, and without the interpreter. */
+    public boolean usesOnlyItsCall() {
+        return scope == Scope.KEY && !has(Flag.RUNS_SCRIPT) && !has(Flag.ON_LIBRARIES);
     }
 
     /** Returns whether a request has the option that makes it wait, as {@code XREAD BLOCK} does. */
@@ -163,8 +166,10 @@ public final class Command {
         if (flags.contains(Flag.WRITE)) {
             categories.add(Category.WRITE);
         }
-        // A script's own calls are checked, so it does not count as a read.
-        if (flags.contains(Flag.READONLY) && !flags.contains(Flag.RUNS_SCRIPT)) {
+        // A script's own calls are checked, so it does not count as a read. Nor does reading code.
+        if (flags.contains(Flag.READONLY)
+                && !flags.contains(Flag.RUNS_SCRIPT)
+                && !flags.contains(Flag.ON_LIBRARIES)) {
             categories.add(Category.READ);
         }
         if (flags.contains(Flag.BLOCKING)) {

@@ -58,9 +58,11 @@ public enum Flag {
     RUNS_SCRIPT,
     /** Scripts may call it, although it does not work on stored data. */
     IN_SCRIPTS,
+    /** It looks up a function, so even without keys it must run on a shard. */
+    CALLS_FUNCTION,
     /**
-     * Scripts may not call it, although it works on stored data. These are the blocking commands
-     * that Redis refuses; the others run, but do not wait.
+     * It works on the function libraries, of which each shard has a copy. It may use the
+     * interpreter, so it is neither rehearsed nor allowed in scripts.
      */
-    NOT_IN_SCRIPTS
+    ON_LIBRARIES
 }

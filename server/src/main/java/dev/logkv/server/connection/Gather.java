@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
@@ -17,10 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command on all keys that runs on several shards, one after the other, and its merged reply:
  * integers are added, arrays are joined, and the first string that is not null wins.
+ *
+ * <p>For a command on the function libraries, the shards' replies must be equal instead. It
+ * continues after a shard has refused it, so that repeating it reaches the shards that it has
+ * missed.
  */
 public final class Gather {
     /** The heap overhead of an element, which also covers its framing in the reply. */
     private static final int ELEMENT_BYTES = 32;
+
+    private static final String PARTIAL =
+            "UNKNOWN the write was applied to only some of this node's shards";
 
     private final Command command;
     private final long bytesMax;
@@ -35,6 +43,9 @@ public final class Gather {
     private boolean wrote;
     private boolean hasBegun;
     private @Nullable String error;
+
+    /** The first shard's reply to a command on the libraries. */
+    private byte @Nullable [] common;
 
     /** The shards come in a random order, for the sake of {@code RANDOMKEY}. */
     public Gather(Command command, List<Integer> slots, RandomGenerator random, long bytesMax) {
@@ -69,6 +80,10 @@ public final class Gather {
         slots.remove();
         hasBegun = true;
         wrote |= hasWritten;
+        if (command.has(Flag.ON_LIBRARIES)) {
+            compare(reply);
+            return;
+        }
         var input = new ReplyReader(ByteBuffer.wrap(reply));
         type = input.next();
         switch (type) {
@@ -94,7 +109,7 @@ public final class Gather {
         elements.clear();
         bytes = 0;
         if (wrote && !reason.startsWith("UNKNOWN")) {
-            error = "UNKNOWN the write was applied to only some of this node's shards";
+            error = PARTIAL;
         } else if (reason.startsWith("MOVED")) {
             // The other node would answer for other shards.
             error = "TRYAGAIN the command was not applied: a shard has changed its leader";
@@ -108,6 +123,10 @@ public final class Gather {
             reply.error(error);
             return;
         }
+        if (common != null) {
+            reply.encoded(common);
+            return;
+        }
         if (command.usesBuckets()) {
             elements.sort(Arrays::compareUnsigned);
         }
@@ -116,6 +135,19 @@ public final class Gather {
             case INTEGER -> reply.integer(sum);
             case ARRAY -> reply.bulks(elements);
             default -> reply.bulk(elements.isEmpty() ? null : elements.getFirst());
+        }
+    }
+
+    private void compare(byte[] reply) {
+        if (common == null) {
+            common = reply;
+            bytes = reply.length;
+        } else if (!Arrays.equals(common, reply)) {
+            String refusal = Text.excerpt(reply[0] == '-' ? reply : common).substring(1).strip();
+            error =
+                    wrote
+                            ? PARTIAL + "; another replied: " + refusal
+                            : "TRYAGAIN this node's shards have different libraries. If that lasts, repeat the last change of them on every master";
         }
     }
 

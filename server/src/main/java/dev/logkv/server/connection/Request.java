@@ -3,9 +3,11 @@ package dev.logkv.server.connection;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a lane does for one request of a client. Each kind gives the client one reply. */
@@ -33,6 +35,14 @@ public sealed interface Request {
 
         public Run(Command command, byte[][] arguments, @Nullable User user) {
             this(command, arguments, user, Slots.NONE, 0, null, null);
+        }
+
+        /** Returns whether it runs some kind of command, itself or in its session's transaction. */
+        public boolean runs(ClientSession session, Predicate<Command> kind) {
+            Transaction transaction = session.transaction();
+            return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
+                    ? transaction.queue().stream().anyMatch(queued -> kind.test(queued.command()))
+                    : kind.test(command);
         }
 
         public Run at(int slot, int nextScanSlot) {

@@ -26,7 +26,7 @@ final class CommandDescriptions {
         writeSet(
                 reply,
                 command.categories().stream().map(category -> "@" + category.label()).toList());
-        reply.set(0); // tips
+        writeTips(reply, command);
         writeKeySpecifications(reply, command);
         if (command.subcommands().isEmpty()) {
             reply.set(0);
@@ -83,6 +83,16 @@ final class CommandDescriptions {
         addIf(flags, command.has(Flag.NO_AUTH), "no_auth");
         addIf(flags, command.keys().areMovable(), "movablekeys");
         return flags;
+    }
+
+    /** Some cluster clients learn from these that every master must get a library. */
+    private static void writeTips(ReplyBuffer reply, Command command) {
+        List<String> tips =
+                command.has(Flag.ON_LIBRARIES) && command.has(Flag.WRITE)
+                        ? List.of("request_policy:all_shards", "response_policy:all_succeeded")
+                        : List.of();
+        reply.set(tips.size());
+        tips.forEach(reply::bulk);
     }
 
     private static void writeKeySpecifications(ReplyBuffer reply, Command command) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that run and manage Lua scripts. */
 public final class ScriptCommands {
-    private static final String INPUT = " numkeys [key [key ...]] [arg [arg ...]]";
+    static final String INPUT = " numkeys [key [key ...]] [arg [arg ...]]";
 
     private final @Nullable Scripts scripts;
 
@@ -62,13 +62,13 @@ public final class ScriptCommands {
     }
 
     private void eval(Call call) {
-        int end = endOfKeys(call);
+        int end = endOfKeys(call, call.integer(2));
         String sha = scripts().add(call.argument(1));
         scripts().run(call, sha, call.arguments(3, end), call.arguments(end));
     }
 
     private void evalSha(Call call) {
-        int end = endOfKeys(call);
+        int end = endOfKeys(call, call.integer(2));
         scripts().run(call, sha(call.argument(1)), call.arguments(3, end), call.arguments(end));
     }
 
@@ -98,7 +98,7 @@ public final class ScriptCommands {
     }
 
     /** No command runs beside a script; the time limit ends it instead. */
-    private static void kill(Call call) {
+    static void kill(Call call) {
         throw new CommandException("NOTBUSY No scripts in execution right now.");
     }
 
@@ -106,8 +106,8 @@ public final class ScriptCommands {
         return Objects.requireNonNull(scripts, "admission has checked this");
     }
 
-    private static int endOfKeys(Call call) {
-        long count = call.integer(2);
+    /** Returns the index after the last of a number of keys. */
+    static int endOfKeys(Call call, long count) {
         if (count > call.count() - 3) {
             throw new CommandException("ERR Number of keys can't be greater than number of args");
         }

@@ -20,11 +20,9 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 /**
- * The slow log and monitors, the time, the role in replication, and the answer to a flush of
- * functions.
+ * The slow log and monitors, the time, the version and the role in replication.
  */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
@@ -67,16 +65,9 @@ public final class ServerCommands {
                 .runs(self, ServerCommands::role);
         group.node("wait", 3, "numreplicas timeout")
                 .noKeys()
-                .ordinary()
+                .ordinary(IN_SCRIPTS)
                 .about(Category.CONNECTION)
                 .runs(self, ServerCommands::waitForReplicas);
-        Rows functions = group.about(Category.SCRIPTING);
-        functions
-                .node("function|flush", -2, "[ASYNC | SYNC]")
-                .noKeys()
-                .ordinary()
-                .about(Category.SCRIPTING, Category.WRITE)
-                .runs(ServerCommands::flushFunctions);
     }
 
     private void slowEntries(Call call) {
@@ -155,15 +146,5 @@ public final class ServerCommands {
         call.integer(1);
         ClientCommands.timeoutMillis(call, 2);
         call.reply().integer(Replication.guaranteedReplicas(deployment.cluster()));
-    }
-
-    private static void flushFunctions(Call call) {
-        if (call.count() > 3) {
-            throw CommandException.subcommandSyntax(call.request());
-        }
-        if (call.count() == 3 && !Set.of("ASYNC", "SYNC").contains(call.keyword(2))) {
-            throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-        }
-        call.reply().ok();
     }
 }

@@ -209,7 +209,8 @@ public final class Execution implements ClientCaller {
         return mayPark;
     }
 
-    void forbidParking() {
+    /** Makes the rest of the request read inline, because it cannot be undone and repeated. */
+    public void forbidParking() {
         mayPark = false;
     }
 

@@ -3,9 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
-import dev.logkv.server.command.Scope;
 import dev.logkv.server.resp.CommandException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,7 @@ record Step(
 
     /** Returns whether its handler uses nothing but its call, and can thus run on any thread. */
     boolean isRehearsable() {
-        return command.scope() == Scope.KEY && !command.has(Flag.RUNS_SCRIPT);
+        return command.usesOnlyItsCall();
     }
 
     /** Returns whether it usually reads only the entries of its {@link #keys}. */

@@ -7,7 +7,6 @@ import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
-import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.spi.Committer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,9 +84,10 @@ public final class Pause {
     /** Holds a request back if it must wait for the end of the pause. Returns whether it must. */
     public boolean hold(Client client, Run request) {
         Reason reason;
-        if (timer != null && (holdsAll || runs(client, request, Pause::writesOrPublishes))) {
+        if (timer != null
+                && (holdsAll || request.runs(client.session(), Pause::writesOrPublishes))) {
             reason = Reason.PAUSE;
-        } else if (isStalled && runs(client, request, Command::mayWrite)) {
+        } else if (isStalled && request.runs(client.session(), Command::mayWrite)) {
             reason = Reason.STALL;
             client.keepQueuedTime(System.nanoTime());
         } else {
@@ -118,14 +117,6 @@ public final class Pause {
             client.wake();
         }
         endListeners.forEach(Runnable::run);
-    }
-
-    /** Returns whether a request runs some kind of command, itself or in its transaction. */
-    private static boolean runs(Client client, Run request, Predicate<Command> kind) {
-        Transaction transaction = client.session().transaction();
-        return (transaction != null && request.command().has(Flag.RUNS_TRANSACTION))
-                ? transaction.queue().stream().anyMatch(queued -> kind.test(queued.command()))
-                : kind.test(request.command());
     }
 
     private static boolean writesOrPublishes(Command command) {

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** Splits a request that was typed as one line, with the quoting rules of {@code redis-cli}. */
-final class InlineRequest {
+public final class InlineRequest {
     private static final Pattern HTTP =
             Pattern.compile(
                     "(?is)host:.*|post\\s.*|(get|head|put|delete|options|patch|connect|trace|pri) \\S+ HTTP/\\d\\.\\d");
@@ -21,7 +21,7 @@ final class InlineRequest {
      * Returns the arguments of a line. HTTP is refused, because a web page could otherwise send
      * commands to a local server in the body of a request.
      */
-    static byte[][] split(String line) throws ProtocolException {
+    public static byte[][] split(String line) throws ProtocolException {
         if (mayBeHttp(line) && HTTP.matcher(line).matches()) {
             throw new ProtocolException("this port speaks the Redis protocol, not HTTP");
         }

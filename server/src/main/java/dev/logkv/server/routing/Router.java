@@ -61,6 +61,10 @@ final class Router {
             return routeToAllKeys(client, request, current);
         }
         int slot = RequestSlots.of(client.session(), request, shards);
+        if (slot == Slots.NONE
+                && request.runs(client.session(), each -> each.has(Flag.CALLS_FUNCTION))) {
+            slot = coveredSlots(client, request.command()).stream().findFirst().orElse(0);
+        }
         return slot == Slots.NONE
                 ? new Pending(request, laneWithoutKeys(client, request.command(), current))
                 : routeToSlot(client, request.at(slot, 0), current);
@@ -214,8 +218,9 @@ final class Router {
         Transaction transaction = session.transaction();
         if (!session.isReadOnly()) {
             // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
+            boolean listsLibraries = command.has(Flag.ON_LIBRARIES) && command.has(Flag.READONLY);
             return !isSentinel
-                    && command.route() == Route.BY_CURSOR
+                    && (command.route() == Route.BY_CURSOR || listsLibraries)
                     && transaction == null
                     && onlyFollows();
         }

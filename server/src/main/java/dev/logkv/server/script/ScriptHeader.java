@@ -1,27 +1,28 @@
 package dev.logkv.server.script;
 
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Interpreter;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * What the optional first line of a script declares, as in {@code #!lua flags=no-writes}.
+ * What the optional first line of a script declares, as in {@code #!lua flags=no-writes}. A
+ * function has the line of its library, and flags of its own.
  *
  * @param length the length of that line without its line break; 0 if the script has none
  */
-record ScriptHeader(int length, boolean noWrites, boolean noCluster) {
+record ScriptHeader(int length, Collection<String> flags) {
     private static final String FLAGS = "flags=";
-
-    /** The flags that Redis knows. Those that lift its restrictions have no effect here. */
-    private static final Set<String> KNOWN =
-            Set.of("no-writes", "no-cluster", "allow-oom", "allow-stale", "allow-cross-slot-keys");
 
     static ScriptHeader of(byte[] source) {
         if (source.length < 2 || source[0] != '#' || source[1] != '!') {
-            return new ScriptHeader(0, false, false);
+            return new ScriptHeader(0, Set.of());
         }
         String text = Text.of(source);
         int length = text.indexOf('\n');
@@ -38,13 +39,13 @@ record ScriptHeader(int length, boolean noWrites, boolean noCluster) {
                 throw unknown("Unknown lua shebang option", option);
             }
             for (String flag : option.substring(FLAGS.length()).split(",")) {
-                if (!flag.isEmpty() && !KNOWN.contains(flag)) {
+                if (!flag.isEmpty() && !Interpreter.FLAGS.contains(flag)) {
                     throw unknown("Unexpected flag in script shebang", flag);
                 }
                 flags.add(flag);
             }
         }
-        return new ScriptHeader(length, flags.contains("no-writes"), flags.contains("no-cluster"));
+        return new ScriptHeader(length, flags);
     }
 
     /** Returns the source without this line. Its line break stays, and so do line numbers. */
@@ -52,9 +53,23 @@ record ScriptHeader(int length, boolean noWrites, boolean noCluster) {
         return length == 0 ? source : Arrays.copyOfRange(source, length, source.length);
     }
 
-    /** Returns whether the script has the line, and has thereby declared that it may write. */
-    boolean declaresWrites() {
-        return length > 0 && !noWrites;
+    /**
+     * Fails unless a command may run the script, and returns whether the script must not write. One
+     * with this line and without {@code no-writes} has declared that it writes. The flags that lift
+     * Redis's restrictions have no effect.
+     */
+    boolean check(Call call) {
+        boolean readOnly = call.command().has(Flag.READONLY);
+        boolean noWrites = flags.contains("no-writes");
+        if (flags.contains("no-cluster") && call.keyspace().isClustered()) {
+            throw new CommandException(
+                    "ERR Can not run script on cluster, 'no-cluster' flag is set.");
+        }
+        if (readOnly && length > 0 && !noWrites) {
+            throw new CommandException(
+                    "ERR Can not execute a script with write flag using *_ro command.");
+        }
+        return readOnly || noWrites;
     }
 
     private static CommandException unknown(String problem, String word) {

@@ -2,7 +2,6 @@ package dev.logkv.server.script;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.Statistics;
@@ -139,31 +138,25 @@ public final class Scripts {
         if (compiled == null) {
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
-        ScriptHeader header = compiled.header();
-        boolean readOnly = call.command().has(Flag.READONLY);
-        if (header.noCluster() && call.keyspace().isClustered()) {
-            throw new CommandException(
-                    "ERR Can not run script on cluster, 'no-cluster' flag is set.");
-        }
-        if (readOnly && header.declaresWrites()) {
-            throw new CommandException(
-                    "ERR Can not execute a script with write flag using *_ro command.");
-        }
+        run(call, sha, compiled.script(), compiled.header().check(call), keys, arguments);
+    }
+
+    /** Runs a script or a function, in the same way. */
+    void run(
+            Call call,
+            String name,
+            Interpreter.Script script,
+            boolean readOnly,
+            List<byte[]> keys,
+            List<byte[]> arguments) {
         var invocation =
-                new ScriptInvocation(
-                        rules,
-                        pubSub,
-                        call,
-                        keys,
-                        arguments,
-                        readOnly || header.noWrites(),
-                        replies);
+                new ScriptInvocation(rules, pubSub, call, keys, arguments, readOnly, replies);
         Client client = Client.of(call);
         Runnable restoreSession = client.session().save();
         try {
-            writeReply(call, compiled.script().run(invocation));
+            writeReply(call, script.run(invocation));
         } catch (ScriptException e) {
-            failures.logAbort(sha, client, e);
+            failures.logAbort(name, client, e);
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
             restoreSession.run(); // a script's SELECT does not outlast it

@@ -1,6 +1,7 @@
 /**
- * Scripts: the cache of compiled scripts, and the commands that a running one calls. It is confined
- * to the event loop. The interpreter itself is behind {@link dev.logkv.server.spi.Interpreter}.
+ * Scripts and functions: the stored libraries, the caches of compiled code, and the commands that a
+ * running script calls. It is confined to the event loop. The interpreter itself is behind {@link
+ * dev.logkv.server.spi.Interpreter}.
  *
  * <p>Each {@code redis.call} is a command nested in the script's own, with its own savepoint and
  * permission check. A script's writes are therefore ordinary effects of one round. They commit

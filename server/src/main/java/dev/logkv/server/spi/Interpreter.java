@@ -4,12 +4,36 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles and runs the scripts of {@code EVAL}. It is used by one thread at a time, which has a
- * stack of 8 MiB.
+ * Compiles and runs the scripts of {@code EVAL} and the functions of {@code FCALL}. It is used by
+ * one thread at a time, which has a stack of 8 MiB.
  */
 public interface Interpreter extends AutoCloseable {
+    /**
+     * The flags that a script or a function may declare, in the order in which Redis lists them.
+     */
+    List<String> FLAGS =
+            List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
+
+    /** The valid names of libraries and functions. */
+    Pattern NAME = Pattern.compile("\\w+");
+
+    /** The error for any other name. */
+    String INVALID_NAME =
+            "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
+
+    /** What a library declares about a function. The strings have one character per byte. */
+    record Declaration(String name, @Nullable String description, List<String> flags) {}
+
+    /**
+     * A compiled function.
+     *
+     * @param hasState whether it can reach variables that outlast a run
+     */
+    record Function(Declaration declaration, boolean hasState, Script script) {}
 
     /**
      * The limits of one run of a script.
@@ -75,6 +99,17 @@ public interface Interpreter extends AutoCloseable {
      * @throws ScriptException if it does not compile
      */
     Script compile(String sha, byte[] source);
+
+    /**
+     * Runs the code of a library, and returns the functions that it registers. Their names differ
+     * in more than case. The caller closes their scripts.
+     *
+     * @param source as for {@link #compile}
+     * @throws ScriptException if it does not compile, fails, or exceeds a limit
+     */
+    default List<Function> load(byte[] source) {
+        throw new ScriptException("ERR this interpreter does not support functions");
+    }
 
     /** Returns the native memory that the interpreter occupies. */
     long usedBytes();

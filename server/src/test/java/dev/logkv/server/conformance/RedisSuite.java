@@ -49,10 +49,6 @@ final class RedisSuite {
                 Files.copy(file, directory.resolve(source.relativize(file)));
             }
         }
-        // This unit runs most of its tests twice: with Functions, which LogKV leaves out, and EVAL.
-        Path scripting = directory.resolve("tests/unit/scripting.tcl");
-        String tests = Files.readString(scripting, ISO_8859_1);
-        Files.writeString(scripting, tests.replace("is_eval {0 1}", "is_eval {1}"), ISO_8859_1);
     }
 
     Run run(String unit, InetSocketAddress server) throws IOException {

@@ -2,7 +2,6 @@ package dev.logkv.server.type.list;
 
 import static dev.logkv.server.command.Flag.BLOCKING;
 import static dev.logkv.server.command.Flag.FAST;
-import static dev.logkv.server.command.Flag.NOT_IN_SCRIPTS;
 import static dev.logkv.server.command.Permission.READ_WRITE;
 import static dev.logkv.server.command.Permission.WRITE;
 import static dev.logkv.server.type.list.ListEnd.LEFT;
@@ -60,11 +59,11 @@ final class QueueCommands {
                 .runs(call -> pop(call, RIGHT));
         group.write("blpop", -3, BLOCKING_POP)
                 .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
-                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(BLOCKING)
                 .runs(call -> blockingPop(call, LEFT));
         group.write("brpop", -3, BLOCKING_POP)
                 .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
-                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(BLOCKING)
                 .runs(call -> blockingPop(call, RIGHT));
         group.write("lmpop", -4, MULTI_POP)
                 .keys(KeyPositions.counted(1), READ_WRITE)
@@ -80,7 +79,7 @@ final class QueueCommands {
                 .runs(call -> move(call, end(call, 3), end(call, 4)));
         group.grow("blmove", 6, MOVE + " timeout")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
-                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(BLOCKING)
                 .runs(call -> move(call, end(call, 3), end(call, 4)));
         group.grow("rpoplpush", 3, "source destination")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
@@ -88,7 +87,7 @@ final class QueueCommands {
                 .runs(call -> move(call, RIGHT, LEFT));
         group.grow("brpoplpush", 4, "source destination timeout")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
-                .ordinary(BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(BLOCKING)
                 .runs(call -> move(call, RIGHT, LEFT));
     }
 

@@ -2,7 +2,6 @@ package dev.logkv.server.type.zset;
 
 import static dev.logkv.server.command.Flag.BLOCKING;
 import static dev.logkv.server.command.Flag.FAST;
-import static dev.logkv.server.command.Flag.NOT_IN_SCRIPTS;
 import static dev.logkv.server.command.Permission.READ_WRITE;
 
 import dev.logkv.server.command.Call;
@@ -27,7 +26,7 @@ final class SortedSetPops {
                 .runs(call -> zpop(call, false));
         group.write("bzpopmin", -3, "key [key ...] timeout")
                 .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
-                .ordinary(FAST, BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(FAST, BLOCKING)
                 .runs(call -> bzpop(call, false));
         group.write("zpopmax", -2, "key [count]")
                 .key(READ_WRITE)
@@ -35,7 +34,7 @@ final class SortedSetPops {
                 .runs(call -> zpop(call, true));
         group.write("bzpopmax", -3, "key [key ...] timeout")
                 .keys(KeyPositions.ALL_BUT_LAST, READ_WRITE)
-                .ordinary(FAST, BLOCKING, NOT_IN_SCRIPTS)
+                .ordinary(FAST, BLOCKING)
                 .runs(call -> bzpop(call, true));
         group.write("zmpop", -4, MULTI_SYNTAX)
                 .keys(KeyPositions.counted(1), READ_WRITE)

@@ -1,0 +1,82 @@
+package dev.logkv.lua;
+
+import static dev.logkv.server.testing.FakeCluster.OTHER;
+import static dev.logkv.server.testing.FakeCluster.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.spi.Topology;
+import dev.logkv.server.testing.FakeReplica.HeldCommit;
+import dev.logkv.server.testing.TestNode;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests functions on a node with three shards. */
+@Timeout(120)
+class ShardFunctionsTest {
+    @RegisterExtension final TestNode node = new TestNode(1);
+
+    @BeforeEach
+    void start() {
+        node.restart(3, options -> options.scripts(true));
+        node.cluster().configure(Topology.FORMAT, "2").join();
+    }
+
+    @Test
+    void call_withoutKeys_runsOnAnyShardThatTheNodeLeads() {
+        assertThat(load("return 1")).isEqualTo("f");
+        node.cluster().setLeader(0, OTHER);
+
+        node.expect("FCALL f 0", ":1");
+        assertThat(node.run("MULTI", "FCALL f 0", "EXEC")).isEqualTo("[:1]");
+        assertThat(node.run("MULTI", "FCALL f 0", "FCALL f 1 a", "EXEC")).isEqualTo("[:1, :1]");
+        List.of(1, 2).forEach(shard -> node.cluster().setLeader(shard, OTHER));
+        assertThat(node.run("FCALL f 0")).startsWith("-MOVED");
+        assertThat(load("")).startsWith("-MOVED");
+        assertThat(node.run("FUNCTION STATS")).contains("functions_count, :1");
+    }
+
+    @Test
+    void shard_thatMissedALoad_isReportedUntilTheLoadIsRepeated() {
+        node.cluster().setLeader(1, OTHER);
+        load("return 1");
+        node.cluster().setLeader(1, SELF);
+
+        node.expect("FCALL f 1 c", "-ERR Function not found");
+        assertThat(node.run("FUNCTION LIST")).contains("different libraries");
+        assertThat(load("return 1")).startsWith("-UNKNOWN").endsWith("already exists");
+        node.expect("FCALL f 1 c", ":1");
+        assertThat(node.client().list("FUNCTION", "LIST")).hasSize(1);
+        assertThat(load("")).isEqualTo("-ERR Library 'f' already exists");
+    }
+
+    @Test
+    void call_afterAnUndecidedLoad_runsWhatIsStored() throws InterruptedException {
+        load("return 1");
+        node.replica(1).holdNextCommit();
+        node.client()
+                .send("FUNCTION", "LOAD", "REPLACE", FunctionsTest.library("f", "return 2"))
+                .flush();
+        HeldCommit commit = node.replica(1).awaitCommit();
+        commit.fail(true);
+
+        assertThat(node.client().read()).startsWith("-UNKNOWN");
+        node.expect("FCALL f 1 c", ":1");
+        node.replica(1).apply(commit.effects());
+        node.expect("FCALL f 1 c", ":2");
+    }
+
+    @Test
+    void load_beforeAllNodesAreUpgraded_isRefused() {
+        node.cluster().configure(Topology.FORMAT, "1").join();
+
+        assertThat(load("")).contains("upgraded");
+        node.expect("FUNCTION FLUSH", "+OK");
+    }
+
+    private String load(String body) {
+        return node.client().call("FUNCTION", "LOAD", FunctionsTest.library("f", body));
+    }
+}
