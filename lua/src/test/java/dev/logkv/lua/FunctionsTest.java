@@ -11,11 +11,13 @@ import dev.logkv.server.testing.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests functions on a standalone server. */
+@Tag("slow")
 @Timeout(120)
 class FunctionsTest {
     @RegisterExtension

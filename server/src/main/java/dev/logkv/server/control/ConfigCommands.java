@@ -13,7 +13,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class ConfigCommands {
         if (call.count() % 2 != 0) {
             throw CommandException.syntax();
         }
-        var seen = new HashSet<Setting>();
+        var seen = new ArrayList<Setting>();
         for (int i = 2; i < call.count(); i += 2) {
             String name = Text.excerpt(call.argument(i));
             Setting setting = byName.get(name.toLowerCase(Locale.ROOT));
@@ -90,9 +90,13 @@ public final class ConfigCommands {
                                 + name
                                 + "'");
             }
-            if (!seen.add(setting)) {
+            if (seen.contains(setting)) {
                 throw refused(name, "duplicate parameter");
             }
+            seen.add(setting);
+        }
+        for (int i = 2; i < call.count(); i += 2) {
+            Setting setting = seen.get(i / 2 - 1);
             String value = Text.of(call.argument(i + 1));
             String previous = setting.getter().get();
             try {
@@ -102,7 +106,7 @@ public final class ConfigCommands {
                 }
                 setting.setter().accept(value);
             } catch (IllegalArgumentException e) {
-                throw refused(name, String.valueOf(e.getMessage()));
+                throw refused(Text.excerpt(call.argument(i)), String.valueOf(e.getMessage()));
             }
             Execution.of(call).onUndo(() -> setting.setter().accept(previous));
         }

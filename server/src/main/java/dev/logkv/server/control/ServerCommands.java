@@ -21,9 +21,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * The slow log and monitors, the time, the version and the role in replication.
- */
+/** The slow log and monitors, the time, the version and the role in replication. */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
