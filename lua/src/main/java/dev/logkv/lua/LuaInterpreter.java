@@ -1,7 +1,10 @@
 package dev.logkv.lua;
 
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.Interpreter.Script;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +38,12 @@ final class LuaInterpreter implements Interpreter {
 
     @Override
     public long usedBytes() {
-        return scripts.usedBytes() + (functions == null ? 0 : functions.usedBytes());
+        return scripts.usedBytes();
+    }
+
+    @Override
+    public long functionBytes() {
+        return functions == null ? 0 : functions.usedBytes();
     }
 
     @Override

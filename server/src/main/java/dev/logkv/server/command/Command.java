@@ -37,7 +37,7 @@ public final class Command {
         group = row.group;
         scope = row.scope;
         flags = EnumSet.copyOf(row.flags);
-        categories = Collections.unmodifiableSet(categories(row.subjects, flags));
+        categories = Collections.unmodifiableSet(categories(row.subjects, flags, row.route));
         isRepeatable =
                 scope == Scope.KEY
                         || flags.contains(Flag.RUNS_TRANSACTION)
@@ -160,16 +160,18 @@ public final class Command {
         return subcommands;
     }
 
-    private static Set<Category> categories(Set<Category> subjects, Set<Flag> flags) {
+    private static Set<Category> categories(Set<Category> subjects, Set<Flag> flags, Route route) {
         var categories = EnumSet.of(flags.contains(Flag.FAST) ? Category.FAST : Category.SLOW);
         categories.addAll(subjects);
         if (flags.contains(Flag.WRITE)) {
             categories.add(Category.WRITE);
         }
-        // A script's own calls are checked, so it does not count as a read. Nor does reading code.
+        // A script's own calls are checked, so it does not count as a read. As in Redis, nor do
+        // reading code and listing a slot.
         if (flags.contains(Flag.READONLY)
                 && !flags.contains(Flag.RUNS_SCRIPT)
-                && !flags.contains(Flag.ON_LIBRARIES)) {
+                && !flags.contains(Flag.ON_LIBRARIES)
+                && route != Route.BY_SLOT) {
             categories.add(Category.READ);
         }
         if (flags.contains(Flag.BLOCKING)) {

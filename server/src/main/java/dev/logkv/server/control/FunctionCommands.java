@@ -55,7 +55,7 @@ public final class FunctionCommands {
                 .keys(keys, Permission.READ)
                 .ordinary(NEEDS_SCRIPTS, CALLS_FUNCTION, RUNS_SCRIPT)
                 .runs(self, FunctionCommands::run);
-        group.node("function|kill", 2, "").noKeys().ordinary().runs(ScriptCommands::kill);
+        group.container("function");
         declareLibraries(table.group(Group.SCRIPTING, ON_LIBRARIES), self);
     }
 

@@ -178,6 +178,7 @@ public final class InfoCommand {
         report.add("mem_clients_normal", clients.bufferedBytes());
         report.addBytes("heap_max", Runtime.getRuntime().maxMemory());
         report.addBytes("used_memory_lua", scripts == null ? 0 : scripts.usedBytes());
+        report.add("used_memory_vm_functions", scripts == null ? 0 : scripts.functionBytes());
         report.add("number_of_cached_scripts", scripts == null ? 0 : scripts.count());
         report.addBytes("maxmemory", 0);
         report.add("maxmemory_policy", "noeviction");

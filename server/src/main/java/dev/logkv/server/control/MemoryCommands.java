@@ -75,6 +75,7 @@ public final class MemoryCommands {
                         .mapToLong(client -> client.retainedBytes() + client.output().unreadBytes())
                         .sum());
         sizes.put("lua.caches", scripts == null ? 0 : scripts.usedBytes());
+        sizes.put("functions.caches", scripts == null ? 0 : scripts.functionBytes());
         sizes.put(
                 "store.cache",
                 Stores.cache(stores.all().stream().map(LogKV::stats).toList()).bytes());

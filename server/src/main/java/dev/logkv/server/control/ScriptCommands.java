@@ -59,6 +59,11 @@ public final class ScriptCommands {
                 .runs(self, ScriptCommands::flush);
         group.connection("script|debug", 3, "NO").noKeys().ordinary().runs(ScriptCommands::debug);
         group.node("script|kill", 2, "").noKeys().ordinary().runs(ScriptCommands::kill);
+        table.group(Group.SCRIPTING)
+                .node("function|kill", 2, "")
+                .noKeys()
+                .ordinary()
+                .runs(ScriptCommands::kill);
     }
 
     private void eval(Call call) {
@@ -98,7 +103,7 @@ public final class ScriptCommands {
     }
 
     /** No command runs beside a script; the time limit ends it instead. */
-    static void kill(Call call) {
+    private static void kill(Call call) {
         throw new CommandException("NOTBUSY No scripts in execution right now.");
     }
 

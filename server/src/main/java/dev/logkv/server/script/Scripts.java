@@ -124,9 +124,14 @@ public final class Scripts {
         return loaded.size() + evictable.size();
     }
 
-    /** Returns the native memory of the interpreter. */
+    /** Returns the native memory of scripts. */
     public long usedBytes() {
         return interpreter.usedBytes();
+    }
+
+    /** Returns the native memory of functions. */
+    public long functionBytes() {
+        return interpreter.functionBytes();
     }
 
     /**

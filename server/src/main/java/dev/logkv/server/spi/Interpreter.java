@@ -111,8 +111,13 @@ public interface Interpreter extends AutoCloseable {
         throw new ScriptException("ERR this interpreter does not support functions");
     }
 
-    /** Returns the native memory that the interpreter occupies. */
+    /** Returns the native memory of scripts. */
     long usedBytes();
+
+    /** Returns the native memory of functions. */
+    default long functionBytes() {
+        return 0;
+    }
 
     @Override
     void close();
