@@ -74,15 +74,14 @@ public final class SuiteComparison {
      */
     public void verify(List<String> units, List<String> known, double passedPercentMin)
             throws IOException {
-        var table =
-                new StringBuilder("| unit | Redis passes | left out | LogKV passes | share |\n");
+        System.out.print("| unit | Redis passes | left out | LogKV passes | share |\n");
         var total = new Tally(0, 0, 0);
         for (String unit : units) {
             Tally tally = run(unit);
-            table.append(tally.row(unit));
+            System.out.print(tally.row(unit));
             total = total.plus(tally);
         }
-        System.out.print(table.append(total.row("total")));
+        System.out.print(total.row("total"));
         disk.report();
         assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
         assertThat(listed).extracting(Failure::unit).isSubsetOf(known);
