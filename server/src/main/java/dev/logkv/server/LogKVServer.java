@@ -142,7 +142,9 @@ public final class LogKVServer implements AutoCloseable {
                     new CertificateWatch.Watched(
                             "cluster",
                             ofNode,
-                            renewed -> NodeCertificate.checkRenewed(renewed, cluster.topology())));
+                            renewed ->
+                                    NodeCertificate.checkRenewed(
+                                            ofNode.current(), renewed, cluster.topology())));
         }
         return new CertificateWatch(watched, InstantSource.system());
     }

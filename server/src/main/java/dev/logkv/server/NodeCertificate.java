@@ -1,12 +1,21 @@
 package dev.logkv.server;
 
+import dev.logkv.server.spi.NodeSettings.Credentials;
 import dev.logkv.server.spi.Topology;
 import io.netty.util.NetUtil;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertStore;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,11 +55,38 @@ final class NodeCertificate {
         }
     }
 
-    /** Checks a running node's new certificate for the host that its cluster has recorded. */
-    static void checkRenewed(X509Certificate certificate, Topology topology) {
+    /**
+     * Checks a running node's new certificate for the host that its cluster has recorded, and for
+     * its authorities. Open connections would hide a mistake until the next restart.
+     */
+    static void checkRenewed(Credentials current, Credentials renewed, Topology topology) {
+        if (trustsItself(current) && !trustsItself(renewed)) {
+            throw new IllegalArgumentException(
+                    "the new cluster certificate has no valid chain to the cluster's authorities");
+        }
         Topology.Member self = topology.member(topology.self());
         if (self != null) {
-            check(certificate, self.address().host());
+            check(renewed.chain().getFirst(), self.address().host());
+        }
+    }
+
+    static boolean trustsItself(Credentials credentials) {
+        var leaf = new X509CertSelector();
+        leaf.setCertificate(credentials.chain().getFirst());
+        Set<TrustAnchor> anchors =
+                credentials.authorities().stream()
+                        .map(authority -> new TrustAnchor(authority, null))
+                        .collect(Collectors.toSet());
+        try {
+            var parameters = new PKIXBuilderParameters(anchors, leaf);
+            parameters.setRevocationEnabled(false);
+            parameters.addCertStore(
+                    CertStore.getInstance(
+                            "Collection", new CollectionCertStoreParameters(credentials.chain())));
+            CertPathBuilder.getInstance("PKIX").build(parameters);
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.TestIdentity;
+import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
@@ -122,6 +123,16 @@ class NodeStartupTest {
         recorded = new NodeAddress("127.0.0.1", 7001, 9);
         open(options);
         assertThat(opened.credentials().authorities()).isEqualTo(opened.credentials().chain());
+    }
+
+    @Test
+    void clusterCertificate_ofAnotherAuthority_isNotTrusted() throws Exception {
+        Path own = TestIdentity.server().write(temp);
+        Path other = TestIdentity.client().write(temp);
+
+        assertThat(NodeCertificate.trustsItself(new TlsFiles(own, own, own).current())).isTrue();
+        assertThat(NodeCertificate.trustsItself(new TlsFiles(other, other, own).current()))
+                .isFalse();
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
@@ -49,6 +50,7 @@ public final class ServerCommands {
         group.connection("monitor", 1, "")
                 .noKeys()
                 .admin(Flag.NETWORK_ONLY)
+                .inDatabases(NamedDatabases.ALL)
                 .runs(self, ServerCommands::monitor);
         group.node("module|list", 2, "").noKeys().admin().runs(call -> call.reply().array(0));
         group.node("lolwut", -1, "[VERSION version]")

@@ -1,7 +1,7 @@
 package dev.logkv.server.net;
 
+import dev.logkv.server.spi.NodeSettings.Credentials;
 import java.lang.System.Logger.Level;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,7 +27,7 @@ public final class CertificateWatch implements AutoCloseable {
      * @param role {@code server} or {@code cluster}; a tag of the meters, so never rename
      * @param check refuses a new certificate with an {@link IllegalArgumentException}
      */
-    public record Watched(String role, TlsFiles files, Consumer<X509Certificate> check) {
+    public record Watched(String role, TlsFiles files, Consumer<Credentials> check) {
         /** Returns when the first certificate of the chain in use expires. */
         public Instant expiry() {
             return files.current().chain().stream()

@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +83,7 @@ public final class TlsFiles {
      *
      * @param check refuses a new certificate with an {@link IllegalArgumentException}
      */
-    synchronized void poll(Instant now, Consumer<X509Certificate> check) {
+    synchronized void poll(Instant now, Consumer<Credentials> check) {
         if (!areRegular) {
             return;
         }
@@ -104,7 +103,7 @@ public final class TlsFiles {
         }
     }
 
-    private void replace(Credentials next, Instant now, Consumer<X509Certificate> check) {
+    private void replace(Credentials next, Instant now, Consumer<Credentials> check) {
         if (next.equals(current)) {
             return;
         }
@@ -114,7 +113,7 @@ public final class TlsFiles {
                     "the certificate in %s is valid only from %s to %s"
                             .formatted(certificates, validity.start(), validity.end()));
         }
-        check.accept(next.chain().getFirst());
+        check.accept(next);
         current = next;
         LOG.log(
                 Level.INFO,

@@ -3,13 +3,13 @@ package dev.logkv.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.TestIdentity;
+import dev.logkv.server.spi.NodeSettings.Credentials;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +31,7 @@ class CertificateWatchTest {
     private Tls tls;
     private CertificateWatch watch;
     private Instant now = Instant.now();
-    private Consumer<X509Certificate> check = _ -> {};
+    private Consumer<Credentials> check = _ -> {};
 
     @BeforeEach
     void watch() throws Exception {
