@@ -4,6 +4,8 @@ import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static dev.logkv.server.testing.FakeCluster.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Range;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.TestNode;
@@ -36,6 +38,30 @@ class ShardFunctionsTest {
         assertThat(node.run("FCALL f 0")).startsWith("-MOVED");
         assertThat(load("")).startsWith("-MOVED");
         assertThat(node.run("FUNCTION STATS")).contains("functions_count, :1");
+    }
+
+    @Test
+    void call_withoutKeys_mayNotUseThoseOfItsShard() {
+        load("return redis.call('incr', 'b')");
+
+        assertThat(node.run("FCALL f 0")).contains("non local key");
+        node.expect("FCALL f 1 b", ":1");
+    }
+
+    @Test
+    void load_afterAnotherLeaderDeletedALibrary_getsItsMemory() {
+        node.restart(1, options -> options.scripts(true).scriptBytesMax(1 << 20));
+        node.cluster().configure(Topology.FORMAT, "2").join();
+        for (String name : List.of("a", "b", "c")) {
+            String code =
+                    FunctionsTest.library(name, "return n")
+                            + " n = {} for i = 1, 30000 do n[i] = i end";
+            assertThat(node.client().call("FUNCTION", "LOAD", code)).isEqualTo(name);
+            node.replica(0)
+                    .store()
+                    .bucket("redis.state")
+                    .deleteRange(Range.prefix(Text.bytes("library")));
+        }
     }
 
     @Test

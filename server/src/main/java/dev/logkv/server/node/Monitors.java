@@ -68,7 +68,9 @@ public final class Monitors {
         if (unsent.isEmpty()) {
             loop.execute(this::send);
         }
-        hasOverflowed = unsent.length() > clients.limits().commandBytesMax();
+        // With its spare capacity and the copies for sending, the buffer takes four times its
+        // length.
+        hasOverflowed = unsent.length() > clients.limits().commandBytesMax() / 4;
         if (!hasOverflowed) {
             unsent.append(line);
         }

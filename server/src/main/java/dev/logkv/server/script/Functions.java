@@ -42,34 +42,21 @@ public final class Functions {
     /** Stores a library, and returns its name. */
     public String load(Call call, byte[] code, boolean replaces) {
         var stored = new StoredLibraries(call.keyspace());
-        String name = LibraryHeader.of(code).name();
-        if (stored.delete(name) && !replaces) {
-            throw new CommandException("ERR Library '" + name + "' already exists");
-        }
-        Compiled compiled;
-        try {
-            compiled = compile(code);
-        } catch (ScriptException e) {
-            throw new CommandException(String.valueOf(e.getMessage()));
-        }
-        replace(call, name, compiled);
-        stored.add(
-                compiled.version(),
-                compiled.functions().values().stream().map(Function::declaration).toList(),
-                code);
-        return name;
+        dropDeleted(stored);
+        return add(call, stored, code, replaces);
     }
 
     /** Stores several libraries. A function may move between those that they replace. */
     public void restore(Call call, List<byte[]> codes, boolean replaces) {
         var stored = new StoredLibraries(call.keyspace());
+        dropDeleted(stored);
         for (byte[] code : codes) {
             String name = LibraryHeader.of(code).name();
             if (stored.delete(name) && !replaces) {
                 throw new CommandException("ERR Library " + name + " already exists");
             }
         }
-        codes.forEach(code -> load(call, code, false));
+        codes.forEach(code -> add(call, stored, code, false));
     }
 
     /** Frees the compiled libraries with some names, unless the command is undone. */
@@ -114,6 +101,34 @@ public final class Functions {
                 clear(); // its variables may be half changed, and any library's may fill the memory
             }
             throw e;
+        }
+    }
+
+    private String add(Call call, StoredLibraries stored, byte[] code, boolean replaces) {
+        String name = LibraryHeader.of(code).name();
+        if (stored.delete(name) && !replaces) {
+            throw new CommandException("ERR Library '" + name + "' already exists");
+        }
+        Compiled compiled;
+        try {
+            compiled = compile(code);
+        } catch (ScriptException e) {
+            throw new CommandException(String.valueOf(e.getMessage()));
+        }
+        replace(call, name, compiled);
+        stored.add(
+                compiled.version(),
+                compiled.functions().values().stream().map(Function::declaration).toList(),
+                code);
+        return name;
+    }
+
+    /** Frees the memory of libraries that were deleted while another node was the leader. */
+    private void dropDeleted(StoredLibraries stored) {
+        for (String name : List.copyOf(cache.keySet())) {
+            if (!stored.has(name)) {
+                close(cache.remove(name));
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.NotificationClasses;
@@ -76,7 +77,7 @@ final class ScriptInvocation implements Interpreter.Invocation {
                 () -> {
                     Command command =
                             rules.find(request, "ERR Unknown Redis command called from script");
-                    rules.check(command, request, readOnly, execution.slot());
+                    rules.check(command, request, readOnly, slot());
                     int eventCount = call.keyspace().events().size();
                     execution.runNested(command, request, replies, Acl.Origin.SCRIPT);
                     retainEvents(eventCount, command, request);
@@ -96,6 +97,13 @@ final class ScriptInvocation implements Interpreter.Invocation {
                             user != null
                                     && user.check(command, request, execution.database()) == null);
                 });
+    }
+
+    /** A function without keys was given any shard, whose keys it must not come to rely on. */
+    private int slot() {
+        return keys.isEmpty() && call.command().has(Flag.CALLS_FUNCTION)
+                ? Slots.NONE
+                : execution.slot();
     }
 
     /** Returns what an action writes, or its ordinary error. */

@@ -91,6 +91,10 @@ public final class StoredLibraries {
         state().deleteRange(all);
     }
 
+    boolean has(String library) {
+        return state().contains(key(DECLARATIONS, library));
+    }
+
     /** Returns the library of a function, whose name may be in any case; or null. */
     @Nullable Version find(String function) {
         byte[] stored = state().get(functionKey(function));
