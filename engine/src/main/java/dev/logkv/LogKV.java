@@ -549,6 +549,22 @@ public interface LogKV extends Bucket, AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** Returns the store's {@link Options#diskBytesMax}, which is 0 if it has no limit. */
+    default long diskBytesMax() {
+        return 0;
+    }
+
+    /**
+     * Measures the disk space that the current entries take, without garbage, preallocated space
+     * and what only snapshots see. The result comes from a sample, and is usually within 3% of the
+     * store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the latest writes; with
+     * more than about a thousand tables, that takes several calls. A call looks up thousands of
+     * keys, and may wait for the disk.
+     */
+    default long liveBytes() {
+        throw new UnsupportedOperationException("liveBytes");
+    }
+
     /**
      * Returns how long a caller that {@linkplain Batch#deferThrottling throttles itself} should
      * withhold its writes before it asks again; zero if it may write now. A write may still wait

@@ -8,6 +8,8 @@ import java.util.Locale;
  * that names the value and the range.
  */
 final class OptionRanges {
+    /** A smaller store would consist mostly of its reserves. */
+    private static final long DISK_BYTES_MIN = 8 << 20;
 
     private OptionRanges() {}
 
@@ -82,6 +84,17 @@ final class OptionRanges {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT, "freeSpaceFloor is %,d bytes; must be at least 0", bytes));
+        }
+    }
+
+    static void checkDiskBytesMax(long bytes) {
+        if (bytes != 0 && bytes < DISK_BYTES_MIN) {
+            throw new IllegalArgumentException(
+                    String.format(
+                            Locale.ROOT,
+                            "diskBytesMax is %,d; must be 0 (no limit) or at least %,d",
+                            bytes,
+                            DISK_BYTES_MIN));
         }
     }
 

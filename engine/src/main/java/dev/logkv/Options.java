@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  * @param expiryClock see {@link Builder#expiryClock}
  * @param verifyReads see {@link Builder#verifyReads}
  * @param scrubBytesPerSecond see {@link Builder#scrubBytesPerSecond}
+ * @param diskBytesMax see {@link Builder#diskBytesMax}
  */
 public record Options(
         Durability durability,
@@ -38,7 +39,8 @@ public record Options(
         Resources resources,
         InstantSource expiryClock,
         boolean verifyReads,
-        long scrubBytesPerSecond) {
+        long scrubBytesPerSecond,
+        long diskBytesMax) {
 
     /** The largest {@code syncInterval}. */
     public static final Duration SYNC_INTERVAL_MAX = Duration.ofDays(1);
@@ -97,6 +99,41 @@ public record Options(
             OptionRanges.checkFreeSpaceFloor(freeSpaceFloor);
         }
         OptionRanges.checkScrubBytesPerSecond(scrubBytesPerSecond);
+        OptionRanges.checkDiskBytesMax(diskBytesMax);
+    }
+
+    /** Creates options without a limit on disk space. */
+    public Options(
+            Durability durability,
+            Duration syncInterval,
+            long segmentBytes,
+            long memoryBudget,
+            long tableBytes,
+            int valueSeparationBytes,
+            Compression compression,
+            long freeSpaceFloor,
+            Duration stallTimeout,
+            Consumer<? super Event> eventListener,
+            Resources resources,
+            InstantSource expiryClock,
+            boolean verifyReads,
+            long scrubBytesPerSecond) {
+        this(
+                durability,
+                syncInterval,
+                segmentBytes,
+                memoryBudget,
+                tableBytes,
+                valueSeparationBytes,
+                compression,
+                freeSpaceFloor,
+                stallTimeout,
+                eventListener,
+                resources,
+                expiryClock,
+                verifyReads,
+                scrubBytesPerSecond,
+                0);
     }
 
     /** Creates options with the default verification of reads and the default scrub. */
@@ -217,7 +254,8 @@ public record Options(
         return ("Options[durability=%s, syncInterval=%s, segmentBytes=%s, memoryBudget=%s,"
                         + " tableBytes=%s, valueSeparationBytes=%s, compression=%s,"
                         + " freeSpaceFloor=%s, stallTimeout=%s, eventListener=%s, resources=%s,"
-                        + " expiryClock=%s, verifyReads=%s, scrubBytesPerSecond=%s]")
+                        + " expiryClock=%s, verifyReads=%s, scrubBytesPerSecond=%s,"
+                        + " diskBytesMax=%s]")
                 .formatted(
                         durability,
                         syncInterval,
@@ -232,7 +270,8 @@ public record Options(
                         resources,
                         expiryClock,
                         verifyReads,
-                        scrubBytesPerSecond);
+                        scrubBytesPerSecond,
+                        diskBytesMax);
     }
 
     /** Returns a builder that starts from the defaults. */
@@ -257,6 +296,7 @@ public record Options(
         private InstantSource expiryClock = InstantSource.system();
         private boolean verifyReads;
         private long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND;
+        private long diskBytesMax;
 
         private Builder() {}
 
@@ -463,6 +503,16 @@ public record Options(
         }
 
         /**
+         * Limits the total size of the store's files to at least 8 MiB. The store then behaves as
+         * on a disk of that size. One that is too large when it opens accepts only deletions until
+         * it fits, and uses further space to reclaim theirs. The default is zero, for no limit.
+         */
+        public Builder diskBytesMax(long diskBytesMax) {
+            this.diskBytesMax = diskBytesMax;
+            return this;
+        }
+
+        /**
          * Validates and returns the options.
          *
          * @throws IllegalArgumentException if a value is out of range
@@ -482,7 +532,8 @@ public record Options(
                     resources,
                     expiryClock,
                     verifyReads,
-                    scrubBytesPerSecond);
+                    scrubBytesPerSecond,
+                    diskBytesMax);
         }
     }
 }

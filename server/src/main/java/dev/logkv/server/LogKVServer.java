@@ -98,6 +98,7 @@ public final class LogKVServer implements AutoCloseable {
                             cluster,
                             options.cluster().sentinelName(),
                             options.limits(),
+                            options.newDiskBound(),
                             options.clock(),
                             options.users());
             node.clients().setKeepAliveSeconds(options.ports().keepAliveSeconds());
@@ -158,6 +159,7 @@ public final class LogKVServer implements AutoCloseable {
         var deployment =
                 new Deployment(
                         core.stores(),
+                        node.diskBound(),
                         cluster,
                         node.sentinelName(),
                         options.durability(),
@@ -247,6 +249,11 @@ public final class LogKVServer implements AutoCloseable {
         if (options.cluster().foundsOrJoins() || options.cluster().describesNode()) {
             throw new IllegalArgumentException(
                     "a node of a cluster opens its own stores; start it with a directory");
+        }
+        long bound = options.newDiskBound().bytesMax();
+        if (bound != 0 && store.diskBytesMax() != bound) {
+            throw new IllegalArgumentException(
+                    "the store was opened without the server's diskBytesMax; open it with ServerOptions.storeOptions()");
         }
         return start(store, options, UnaryOperator.identity());
     }

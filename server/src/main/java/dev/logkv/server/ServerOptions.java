@@ -12,11 +12,13 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.http.Access;
+import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
 import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
@@ -39,6 +41,9 @@ public final class ServerOptions {
 
     private static final int SHARDS_MAX = 256;
     private static final long MEMORY_BYTES_MIN = 4 << 20;
+
+    /** A smaller store could not be sure to make room for the writes of a full round. */
+    private static final long DISK_BYTES_MIN = 32 << 20;
 
     private final PortOptions ports;
     private final StoreOptions stores;
@@ -70,6 +75,7 @@ public final class ServerOptions {
         this.notifications = notifications;
         this.hasShutdownCommand = hasShutdownCommand;
         this.clock = clock;
+        var _ = newDiskBound(); // fails for a policy without a bound
     }
 
     /** Returns the defaults: port 6379 on the loopback address, without a password. */
@@ -86,7 +92,7 @@ public final class ServerOptions {
      * Returns new options for a store that suit this server: memtables take at most half as much
      * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. They have
      * the {@linkplain Builder#compression compression}, if one was set, and the settings for
-     * {@linkplain Builder#verifyReads verification} and the scrub.
+     * {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
      */
     public Options.Builder storeOptions() {
         return stores.forEngine();
@@ -94,6 +100,10 @@ public final class ServerOptions {
 
     Options.Builder storeOptions(Path store) {
         return stores.forEngine(store);
+    }
+
+    DiskBound newDiskBound() {
+        return new DiskBound(stores.diskBytesMax(), stores.evictionPolicy());
     }
 
     ServerOptions listeningOn(InetAddress bind, int port) {
@@ -180,6 +190,8 @@ public final class ServerOptions {
         private boolean sync;
         private @Nullable Compression compression;
         private boolean verifyReads = true;
+        private long diskBytesMax;
+        private EvictionPolicy evictionPolicy = EvictionPolicy.NOEVICTION;
         private long scrubBytesPerSecond = Options.defaults().scrubBytesPerSecond();
         private @Nullable String password;
         private @Nullable Path aclFile;
@@ -417,6 +429,35 @@ public final class ServerOptions {
         }
 
         /**
+         * Bounds the size of the server's directory, of which live data may take about half. Beyond
+         * that, the {@link #evictionPolicy} applies. The default is 0, for no bound. The minimum is
+         * 32 MiB, or 256 MiB for each shard of a cluster.
+         */
+        public Builder diskBytesMax(long bytes) {
+            if (bytes != 0 && bytes < DISK_BYTES_MIN) {
+                throw new IllegalArgumentException(
+                        String.format(
+                                Locale.ROOT,
+                                "the disk bound is %,d bytes; must be 0 (none) or at least %d MiB",
+                                bytes,
+                                DISK_BYTES_MIN >> 20));
+            }
+            diskBytesMax = bytes;
+            return this;
+        }
+
+        /**
+         * Sets which Redis keys are deleted to stay within {@link #diskBytesMax}, by the name of
+         * Redis's {@code maxmemory-policy}: {@code allkeys-lru}, {@code volatile-lru}, {@code
+         * allkeys-random}, {@code volatile-random} or {@code volatile-ttl}. The default is {@code
+         * noeviction}, which refuses writes instead.
+         */
+        public Builder evictionPolicy(String name) {
+            evictionPolicy = EvictionPolicy.parse(name);
+            return this;
+        }
+
+        /**
          * Sets whether clients may run Lua scripts. That loads native code, and needs {@code
          * logkv-lua} on the class path. Allow scripts only to trusted clients.
          */
@@ -625,7 +666,9 @@ public final class ServerOptions {
                             memoryBytes,
                             compression,
                             verifyReads,
-                            scrubBytesPerSecond),
+                            scrubBytesPerSecond,
+                            diskBytesMax,
+                            evictionPolicy),
                     new UserOptions(password, aclFile, joinLogin),
                     new ClusterOptions(
                             shards,

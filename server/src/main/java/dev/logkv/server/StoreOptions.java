@@ -4,6 +4,7 @@ import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.server.keyspace.EvictionPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memoryBytes the server's memory, of which memtables take at most half
  * @param compression null if each store keeps its own
+ * @param diskBytesMax 0 for no limit. A node divides it among the shards
  */
 record StoreOptions(
         Durability durability,
         long memoryBytes,
         @Nullable Compression compression,
         boolean verifyReads,
-        long scrubBytesPerSecond) {
+        long scrubBytesPerSecond,
+        long diskBytesMax,
+        EvictionPolicy evictionPolicy) {
 
     /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
@@ -38,6 +42,7 @@ record StoreOptions(
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
                 .compression(Objects.requireNonNullElse(compression, Compression.NONE))
                 .verifyReads(verifyReads)
+                .diskBytesMax(diskBytesMax)
                 .scrubBytesPerSecond(scrubBytesPerSecond)
                 .stallTimeout(STALL_TIMEOUT);
     }

@@ -55,6 +55,7 @@ class CoreTest {
                     null,
                     null,
                     Limits.of(10, 64 << 20, Long.MAX_VALUE),
+                    ServerOptions.defaults().newDiskBound(),
                     InstantSource.system(),
                     UserSource.OPEN);
     private final Core core =
@@ -67,6 +68,7 @@ class CoreTest {
                 core,
                 new Deployment(
                         core.stores(),
+                        node.diskBound(),
                         null,
                         null,
                         Durability.BUFFERED,

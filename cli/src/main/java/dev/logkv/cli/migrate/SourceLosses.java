@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Detects that a Redis source may have lost keys. The verification cannot: if a key disappears
- * before it is copied, both sides agree. LogKV neither evicts keys nor loses them in a restart.
+ * before it is copied, both sides agree. LogKV loses no keys in a restart.
  */
 final class SourceLosses {
 

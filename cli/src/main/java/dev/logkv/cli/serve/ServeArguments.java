@@ -73,6 +73,21 @@ final class ServeArguments {
     @Nullable Long scrubBytesPerSecond;
 
     @Option(
+            names = "--max-disk",
+            paramLabel = "SIZE",
+            converter = SizeConverter.class,
+            description =
+                    "Keep the directory within this size, of which data takes about half. At least 32 MiB, or 256 MiB per shard. Default: no bound.")
+    long diskBytesMax;
+
+    @Option(
+            names = "--maxmemory-policy",
+            paramLabel = "NAME",
+            description =
+                    "The keys to evict at --max-disk: allkeys-lru, volatile-lru, allkeys-random, volatile-random or volatile-ttl. Default: noeviction, which refuses writes.")
+    String evictionPolicy = "noeviction";
+
+    @Option(
             names = "--password-file",
             paramLabel = "FILE",
             description =

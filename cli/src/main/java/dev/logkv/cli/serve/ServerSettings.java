@@ -61,6 +61,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         ServerOptions.Builder options =
                 ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
         given.compression.given().ifPresent(options::compression);
+        options.diskBytesMax(given.diskBytesMax).evictionPolicy(given.evictionPolicy);
         if (given.verifyReads != null) {
             options.verifyReads(given.verifyReads);
         }

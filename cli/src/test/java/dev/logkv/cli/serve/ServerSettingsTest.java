@@ -52,6 +52,13 @@ class ServerSettingsTest {
     }
 
     @Test
+    void maxDisk_withAPolicy_reachesTheStoreOptions() throws IOException {
+        ServerSettings cache = settings("--max-disk", "1G", "--maxmemory-policy", "allkeys-lru");
+
+        assertThat(cache.options().storeOptions().build().diskBytesMax()).isEqualTo(1L << 30);
+    }
+
+    @Test
     void passwordFile_asEditorsSaveIt_givesThePassword() throws IOException {
         for (String form : List.of("%s", "%s\n", "%s\r\n", "\ufeff%s\r\n", "%s\n\n")) {
             byte[] content =

@@ -13,6 +13,7 @@ import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
 import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.replica.DiskShare;
 import dev.logkv.cluster.replica.LocalShard;
 import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
@@ -104,13 +105,19 @@ final class ClusterNode implements Cluster, ReplicaListener {
         this.directory = directory;
         this.network = network;
         this.clock = clock;
+        long storeBytesMax =
+                DiskShare.storeBytesMax(settings, directory.placement().replicas().size());
         var peers = new Peers(network, identity);
         Resources stores = Resources.own(settings.memoryBytes());
         resources =
                 new ShardResources(
                         raft,
                         peers,
-                        store -> settings.storeOptions().apply(store).resources(stores),
+                        store ->
+                                settings.storeOptions()
+                                        .apply(store)
+                                        .resources(stores)
+                                        .diskBytesMax(storeBytesMax),
                         settings.memoryBytes(),
                         new Semaphore(1),
                         settings.policy().electionTimeout());

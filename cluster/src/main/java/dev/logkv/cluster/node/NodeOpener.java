@@ -7,6 +7,7 @@ import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.replica.DiskShare;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
@@ -124,6 +125,13 @@ public final class NodeOpener {
     }
 
     private static void check(NodeSettings settings, @Nullable Identity recorded) {
+        int shards =
+                switch (settings.start()) {
+                    case NodeSettings.Found found -> found.shards();
+                    case NodeSettings.Bootstrap peers -> peers.shards();
+                    default -> 1;
+                };
+        var _ = DiskShare.storeBytesMax(settings, Math.max(1, shards));
         Path directory = settings.directory();
         boolean recovers = settings.start() instanceof NodeSettings.Recover;
         if (recorded == null && (recovers || settings.start() instanceof NodeSettings.Restart)) {

@@ -260,7 +260,7 @@ public final class LocalShard {
             measuredNanos = clock.nanos();
             Stats stats = replica.store().stats();
             storeBytes = stats.diskBytes();
-            headroomBytes = replica.store().headroomBytes();
+            headroomBytes = replica.reportedHeadroomBytes();
             if (stats.readOnlyReason().isPresent()) {
                 throw new IOException("the store is read-only: " + stats.readOnlyReason().get());
             }

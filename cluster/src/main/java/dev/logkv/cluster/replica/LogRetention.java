@@ -85,6 +85,10 @@ final class LogRetention {
         double heapShare = heapShare(synced - group.startIndex());
         boolean waits =
                 !isDiskFull
+                        // It grows by a step, and by what arrives until that is noticed.
+                        && logBytes
+                                < DiskShare.logBytesMax(replica.store().diskBytesMax())
+                                        - 2 * STEP_BYTES
                         && heapShare < 1
                         && logBytes < Math.max(REACHABLE_FACTOR * absentBytesMax, 2 * storeBytes);
         boolean waitsForAbsent = heapShare < 0.5 && logBytes < absentBytesMax;

@@ -40,6 +40,9 @@ public final class ShardReplica implements Replica {
     /** Disk space for the Raft log, and for the writes that follow a follower's last report. */
     public static final long RESERVE_BYTES = 32 << 20;
 
+    /** A bounded store reports its headroom only below this part of its bound. */
+    private static final int LOW_HEADROOM_PART = 32;
+
     private final ShardId shard;
     private final ReplicaStore store;
     private final ShardMachine machine;
@@ -239,12 +242,31 @@ public final class ShardReplica implements Replica {
         }
     }
 
+    /**
+     * Returns the headroom that other nodes should know. A bounded store always has little, which
+     * is no reason to warn or to place replicas elsewhere.
+     */
+    long reportedHeadroomBytes() {
+        long bound = store().diskBytesMax();
+        long bytes = ownHeadroomBytes();
+        return bound != 0 && bytes - RESERVE_BYTES > bound / LOW_HEADROOM_PART
+                ? Long.MAX_VALUE
+                : bytes;
+    }
+
+    /** The Raft log of a bounded store has its own {@link DiskShare}. */
+    private long ownHeadroomBytes() {
+        long bytes = store().headroomBytes();
+        return store().diskBytesMax() == 0 ? bytes : bytes + RESERVE_BYTES;
+    }
+
     /** A replica whose disk fills up must stop, so the fullest one decides. */
     private long headroomBytes() {
-        long bytes = store().headroomBytes();
+        long bytes = ownHeadroomBytes();
+        boolean coversOwnDisk = store().diskBytesMax() == 0;
         for (String id : view.placement().replicas().get(shard.index())) {
             Report report = view.reports().recent(id);
-            if (report != null && !id.equals(view.id())) {
+            if (report != null && !(coversOwnDisk && id.equals(view.id()))) {
                 bytes = Math.min(bytes, report.headroomBytes());
             }
         }

@@ -35,7 +35,7 @@ final class Relocation {
     private static final int SMALL_FRACTION = 8;
 
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
-    private static final int SPACE_PART = 2;
+    static final int SPACE_PART = 2;
 
     private Relocation() {}
 

@@ -87,6 +87,19 @@ public final class StepSpace {
         return Math.max(rounds, least) + values;
     }
 
+    /**
+     * Returns the free space with which any segment can be emptied. One with a single value is
+     * deleted with it.
+     */
+    public static long ofAnyRelocation(Version version) {
+        return Relocation.SPACE_PART
+                * version.segments().stream()
+                        .filter(segment -> segment.liveCount() > 1)
+                        .mapToLong(SegmentMeta::liveBytes)
+                        .max()
+                        .orElse(0);
+    }
+
     /** Returns how many extra bytes a step may write because of a run's oversized tables. */
     private long excess(Run run) {
         return run.tables().stream()

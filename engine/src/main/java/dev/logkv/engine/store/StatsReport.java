@@ -40,6 +40,18 @@ final class StatsReport {
         }
     }
 
+    static long liveBytes(StoreParts parts) {
+        long nowMillis = parts.expiryClock().millis();
+        Progress untilClosed = new Progress(parts.health()::isClosed);
+        try {
+            return parts.environment()
+                    .scheduler()
+                    .call("stats", () -> parts.garbage().measureLive(nowMillis, untilClosed));
+        } catch (Exception e) {
+            throw Faults.rethrow(e);
+        }
+    }
+
     private static Stats collect(StoreParts parts, int buckets) {
         parts.leaks().poll();
         View view = parts.state().pin(); // keeps the memtables and tables open while they are read

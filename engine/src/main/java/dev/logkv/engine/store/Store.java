@@ -293,6 +293,18 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
+    public long diskBytesMax() {
+        checkOpen();
+        return parts.options().diskBytesMax();
+    }
+
+    @Override
+    public long liveBytes() {
+        checkOpen();
+        return StatsReport.liveBytes(parts);
+    }
+
+    @Override
     public Latencies latencies() {
         checkOpen();
         return parts.measures().latencies();

@@ -15,6 +15,7 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.fs.MemoryFileSystem;
+import dev.logkv.engine.fs.QuotaDirectory;
 import dev.logkv.engine.log.RecoveredLog;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentSizes;
@@ -113,13 +114,17 @@ public final class StoreOpener {
                 Math.min(options.tableBytes(), fileBytes),
                 options.valueSeparationBytes(),
                 options.compression(),
-                options.freeSpaceFloor(deviceBytes),
+                options.freeSpaceFloor(
+                        options.diskBytesMax() == 0
+                                ? deviceBytes
+                                : Math.min(deviceBytes, options.diskBytesMax())),
                 options.stallTimeout(),
                 options.eventListener(),
                 options.resources(),
                 options.expiryClock(),
                 options.verifyReads(),
-                0); // no disk to scrub
+                0, // no disk to scrub
+                options.diskBytesMax());
     }
 
     /** Opens the store in a directory of any file system. */
@@ -209,6 +214,9 @@ public final class StoreOpener {
             directory.lock();
             FileNames.settle(directory);
             StoredManifest.forgetFinishedRestore(directory);
+            if (options.diskBytesMax() != 0) {
+                directory = QuotaDirectory.of(directory, options.diskBytesMax());
+            }
             Manifest manifest = openManifest(directory);
             Residency residency =
                     Residency.open(directory, environment.reads(), options.memoryBudget());

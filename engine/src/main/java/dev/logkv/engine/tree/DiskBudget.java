@@ -6,6 +6,8 @@ import dev.logkv.engine.compaction.StepSpace;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.Quota;
+import dev.logkv.engine.fs.QuotaDirectory;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.FinishedSegments;
@@ -36,9 +38,17 @@ public final class DiskBudget implements SegmentSupply.Space {
     /** Segments grow faster while the store is this many times as large as one of them. */
     private static final int LARGE_STORE_SEGMENTS = 4;
 
+    /** One huge batch reserves at most this part of a quota for its relocation. */
+    private static final int RELOCATION_PART = 8;
+
     /** The sizes that derive from a version, cached because they take time for each table. */
     private record Sizes(
-            Version version, long tableBytes, long valueBytes, long editBytes, long rollBytes) {}
+            Version version,
+            long tableBytes,
+            long valueBytes,
+            long editBytes,
+            long rollBytes,
+            long relocationBytes) {}
 
     /** The space that is reserved for compactions, cached likewise. */
     private record Reserve(Version version, TreeShape shape, long bytes) {}
@@ -51,6 +61,9 @@ public final class DiskBudget implements SegmentSupply.Space {
     private final FinishedSegments finished;
     private volatile @Nullable Sizes sizes;
     private volatile @Nullable Reserve reserve;
+
+    /** The space for emptying the segments that were written before the quota applied. */
+    private volatile long inheritedRelocationBytes;
 
     /**
      * @param tools the tools with their configured sizes, before they are fitted to the disk
@@ -81,7 +94,8 @@ public final class DiskBudget implements SegmentSupply.Space {
     private long bytes() throws IOException {
         long own = storeBytes();
         long free = directory.freeBytes();
-        return free > Long.MAX_VALUE - own ? Long.MAX_VALUE : free + own;
+        long limit = options.diskBytesMax() == 0 ? Long.MAX_VALUE : options.diskBytesMax();
+        return free > limit - own ? limit : free + own;
     }
 
     /** Returns the size of the store's tables and segments. */
@@ -107,16 +121,25 @@ public final class DiskBudget implements SegmentSupply.Space {
             cached =
                     new Sizes(
                             version,
-                            version.runs().stream()
-                                    .flatMap(run -> run.tables().stream())
-                                    .mapToLong(table -> table.properties().fileBytes())
-                                    .sum(),
-                            version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum(),
+                            tableBytesOf(version),
+                            valueBytesOf(version),
                             tables.editBytesMax(),
-                            tables.rollBytes());
+                            tables.rollBytes(),
+                            StepSpace.ofAnyRelocation(version));
             sizes = cached;
         }
         return cached;
+    }
+
+    static long tableBytesOf(Version version) {
+        return version.runs().stream()
+                .flatMap(run -> run.tables().stream())
+                .mapToLong(table -> table.properties().fileBytes())
+                .sum();
+    }
+
+    static long valueBytesOf(Version version) {
+        return version.segments().stream().mapToLong(SegmentMeta::fileBytes).sum();
     }
 
     @SuppressWarnings("ReferenceEquality") // as in sizes()
@@ -140,12 +163,12 @@ public final class DiskBudget implements SegmentSupply.Space {
      * @param unusedBytes the space that is already allocated to the log and not yet written
      */
     long balance(long unusedBytes) throws IOException {
-        long free = directory.freeBytes();
         if (directory.deviceBytes() == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
         long segment = longestSegmentBytes();
-        return free - leftByWriters(segment) - segment + unusedBytes + finished.heldBytes();
+        long left = leftByWriters(segment); // may end a loan, and so change the free space
+        return directory.freeBytes() - left - segment + unusedBytes + finished.heldBytes();
     }
 
     /** Returns the length that segments reach under sustained writes. */
@@ -175,9 +198,31 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     @Override
     public long leftByWriters(long capacity) throws IOException {
-        return Math.max(
-                options.freeSpaceFloor(directory.deviceBytes()),
-                leftByDeletions(capacity) + DELETIONS * leastSegmentBytes());
+        return reservedByQuota()
+                + Math.max(
+                        options.freeSpaceFloor(directory.deviceBytes()),
+                        leftByDeletions(capacity) + DELETIONS * leastSegmentBytes());
+    }
+
+    /**
+     * Returns what writers leave in addition under a {@link Quota}. Such a store is always nearly
+     * full, so it must be able to empty any value segment. Borrowed space is not for new data
+     * either; the loan ends once the store can delete and compact without it.
+     */
+    private long reservedByQuota() throws IOException {
+        if (!(directory instanceof QuotaDirectory(_, Quota quota))) {
+            return 0;
+        }
+        long relocation = sizes().relocationBytes();
+        if (quota.lends()) {
+            inheritedRelocationBytes = relocation;
+            long segment = longestSegmentBytes();
+            quota.endLoanIfFree(leftByDeletions(segment) + segment + relocation);
+        }
+        long borrowed = quota.lends() ? directory.freeBytes() - quota.ownFreeBytes() : 0;
+        long relocationMax =
+                Math.max(inheritedRelocationBytes, options.diskBytesMax() / RELOCATION_PART);
+        return Math.max(0, borrowed) + Math.min(relocation, relocationMax);
     }
 
     /**

@@ -3,20 +3,25 @@ package dev.logkv.engine.tree;
 import dev.logkv.engine.compaction.Garbage;
 import dev.logkv.engine.compaction.GarbageSurvey;
 import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.version.Version;
 import java.util.Arrays;
 
 /**
  * Runs the {@link GarbageSurvey} on an open store, and publishes its results to the metrics and the
- * throttle. Thread-safe; only {@link #measure} blocks.
+ * throttle. Thread-safe; only the measurements block.
  */
 public final class GarbageMeter {
 
     /** Only the newest memtables are searched. Many pile up if flushes fail. */
     private static final int MEMTABLES_MAX = 4;
+
+    /** The same for the live bytes, which would include what an ignored memtable deletes. */
+    private static final int LIVE_MEMTABLES_MAX = 64;
 
     private final ReadState state;
     private final Snapshots snapshots;
@@ -24,6 +29,9 @@ public final class GarbageMeter {
 
     /** Guarded by this. */
     private final GarbageSurvey survey;
+
+    /** Ignores snapshots, and so cannot share its results. Guarded by itself. */
+    private final GarbageSurvey liveSurvey;
 
     private volatile long reclaimableBytes;
     private volatile boolean hasMeasured;
@@ -34,6 +42,7 @@ public final class GarbageMeter {
         this.snapshots = snapshots;
         this.scheduler = scheduler;
         this.survey = new GarbageSurvey(hashSeed);
+        this.liveSurvey = new GarbageSurvey(hashSeed);
     }
 
     /**
@@ -46,18 +55,37 @@ public final class GarbageMeter {
         View view = state.pin();
         try {
             GarbageSurvey.Subject subject =
-                    new GarbageSurvey.Subject(
-                            view.version(),
-                            view.tables(),
-                            Arrays.stream(view.memtables()).limit(MEMTABLES_MAX).toList(),
-                            snapshots.sequences(),
-                            nowMillis);
+                    subject(view, MEMTABLES_MAX, snapshots.sequences(), nowMillis);
             Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
             reclaimableBytes = garbage.reclaimableBytes(view.version());
             hasMeasured = true;
             return garbage;
         } finally {
             state.unpin(view);
+        }
+    }
+
+    /** Implements {@link dev.logkv.LogKV#liveBytes}. Engine threads only. */
+    public long measureLive(long nowMillis, Progress progress) {
+        synchronized (liveSurvey) {
+            View view = state.pin();
+            try {
+                Version version = view.version();
+                long stored =
+                        Arrays.stream(view.segments()).mapToLong(Segment::usedBytes).sum()
+                                + DiskBudget.tableBytesOf(version)
+                                + DiskBudget.valueBytesOf(version);
+                var subject =
+                        subject(
+                                view,
+                                LIVE_MEMTABLES_MAX,
+                                new long[] {state.visibleSequence()},
+                                nowMillis);
+                Garbage garbage = liveSurvey.measure(subject, scheduler.millis(), true, progress);
+                return Math.max(0, stored - garbage.reclaimableBytes(version));
+            } finally {
+                state.unpin(view);
+            }
         }
     }
 
@@ -80,5 +108,15 @@ public final class GarbageMeter {
         boolean changes = debt != this.debt;
         this.debt = debt;
         return changes;
+    }
+
+    private static GarbageSurvey.Subject subject(
+            View view, int memtablesMax, long[] sequences, long nowMillis) {
+        return new GarbageSurvey.Subject(
+                view.version(),
+                view.tables(),
+                Arrays.stream(view.memtables()).limit(memtablesMax).toList(),
+                sequences,
+                nowMillis);
     }
 }

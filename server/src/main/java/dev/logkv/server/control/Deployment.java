@@ -2,6 +2,7 @@ package dev.logkv.server.control;
 
 import dev.logkv.Durability;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Deployment(
         Stores stores,
+        DiskBound diskBound,
         @Nullable Cluster cluster,
         @Nullable String sentinelName,
         Durability durability,

@@ -181,7 +181,9 @@ public final class InfoCommand {
         report.add("used_memory_vm_functions", scripts == null ? 0 : scripts.functionBytes());
         report.add("number_of_cached_scripts", scripts == null ? 0 : scripts.count());
         report.addBytes("maxmemory", 0);
-        report.add("maxmemory_policy", "noeviction");
+        report.add("maxmemory_policy", deployment.diskBound().policy().label());
+        report.add("max_disk_bytes", deployment.diskBound().bytesMax());
+        report.add("max_disk_live_bytes", deployment.diskBound().liveBytes());
     }
 
     private void persistence(Report report) {
@@ -201,7 +203,6 @@ public final class InfoCommand {
         for (Counter counter : Counter.values()) {
             report.add(counter, statistics.get(counter));
         }
-        report.add("evicted_keys", 0);
         Samples.Rates rates = statistics.samples().rates();
         report.add("instantaneous_ops_per_sec", Math.round(rates.commands()));
         report.addDecimal("instantaneous_input_kbps", rates.inputBytes() / 1024);

@@ -3,7 +3,9 @@ package dev.logkv.server.control;
 import dev.logkv.Durability;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
+import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.SlowLog;
@@ -21,7 +23,8 @@ public final class Settings {
     static final String NOTIFICATIONS = "notify-keyspace-events";
 
     private static final String IMMUTABLE = "can't set immutable config";
-    private static final String NO_EVICTION = "the data is on disk, and keys are never evicted";
+    private static final String NO_EVICTION =
+            "the data is on disk, and keys are never evicted for memory; use --max-disk";
 
     /** Redis's minimum for {@code proto-max-bulk-len}. */
     private static final int BULK_LIMIT_BYTES_MIN = 1 << 20;
@@ -40,6 +43,7 @@ public final class Settings {
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
                         LatencyCommands.settings(statistics),
+                        List.of(evictionPolicy(deployment.diskBound())),
                         fixed(deployment),
                         connections(clients, deployment),
                         encodingThresholds())
@@ -155,6 +159,13 @@ public final class Settings {
                 text -> pubSub.setNotifications(parseNotifications(text)));
     }
 
+    private static Setting evictionPolicy(DiskBound bound) {
+        return new Setting(
+                List.of("maxmemory-policy"),
+                () -> bound.policy().label(),
+                text -> bound.setPolicy(EvictionPolicy.parse(text)));
+    }
+
     private static List<Setting> fixed(Deployment deployment) {
         return List.of(
                 Setting.fixed(
@@ -188,7 +199,10 @@ public final class Settings {
                 Setting.fixed("save", () -> "", "there are no RDB snapshots; use logkv backup"),
                 Setting.memory(
                         "maxmemory", 0, Long.MAX_VALUE, () -> 0, Settings::requireNoMemoryLimit),
-                Setting.fixed("maxmemory-policy", () -> "noeviction", NO_EVICTION));
+                Setting.fixed(
+                        "max-disk",
+                        () -> Long.toString(deployment.diskBound().bytesMax()),
+                        "it is chosen at startup, with --max-disk"));
     }
 
     private static void requireNoMemoryLimit(long bytes) {

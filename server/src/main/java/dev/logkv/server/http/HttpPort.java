@@ -66,6 +66,7 @@ public final class HttpPort implements AutoCloseable {
                 () ->
                         new Metrics(
                                 deployment.stores(),
+                                deployment.diskBound(),
                                 access.commands(),
                                 statistics,
                                 cluster,

@@ -7,6 +7,7 @@ import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.net.CertificateWatch;
+import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -43,6 +44,7 @@ final class Metrics implements AutoCloseable {
 
     Metrics(
             Stores stores,
+            DiskBound bound,
             CommandTable commands,
             Statistics statistics,
             @Nullable Cluster cluster,
@@ -75,6 +77,12 @@ final class Metrics implements AutoCloseable {
                     Tags.empty(),
                     s -> s.get(counter));
         }
+        Gauge.builder(PREFIX + "max_disk_bytes", bound::bytesMax)
+                .description(help("max_disk_bytes"))
+                .register(registry);
+        Gauge.builder(PREFIX + "max_disk_live_bytes", bound::liveBytes)
+                .description(help("max_disk_live_bytes"))
+                .register(registry);
         for (Statistics.Gauge gauge : Statistics.Gauge.values()) {
             Gauge.builder(PREFIX + lowerCase(gauge), statistics, s -> s.get(gauge))
                     .description(help(lowerCase(gauge)))

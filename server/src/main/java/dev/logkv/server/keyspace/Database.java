@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -71,7 +72,9 @@ public final class Database {
 
     /** Looks up a key, which need not exist. A key that has expired is deleted. */
     public Item item(byte[] name) {
-        return lookedUp(read(name));
+        Item item = lookedUp(read(name));
+        item.markUsed();
+        return item;
     }
 
     /** Looks up a key like {@link #item(byte[])}, as a {@linkplain Item header}. */
@@ -209,9 +212,7 @@ public final class Database {
         byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
         boolean isForFields = (entryKey[1] & FIELDS_MARK) != 0;
         entryKey[1] &= ~FIELDS_MARK;
-        Item item =
-                new Item(this, storedName(entryKey), entryKey)
-                        .readHeader(bucket(Layout.KEYS).get(entryKey));
+        Item item = headerAt(entryKey);
         item.deleteIfExpired();
         if (isForFields && item.mayHaveExpiredFields()) {
             fieldSweep.accept(item);
@@ -240,6 +241,38 @@ public final class Database {
         byte[] marked = entryKey.clone();
         marked[1] |= FIELDS_MARK;
         count(0, 0, moveExpiryEntry(marked, oldDeadline, newDeadline));
+    }
+
+    /**
+     * Visits keys without reading their entries, until the visitor returns false.
+     *
+     * @param byDeadline whether to visit only keys with a deadline, the earliest first
+     * @param after an index key from which to continue, exclusive
+     * @param visitor gets the index key and the key of the entry
+     * @return whether it has reached the end
+     */
+    boolean visitKeys(boolean byDeadline, byte[] after, BiPredicate<byte[], byte[]> visitor) {
+        Range rest = partitionRange().after(inPartition(after));
+        try (Scan scan = bucket(byDeadline ? Layout.EXPIRY : Layout.KEYS).scan(rest, 1)) {
+            while (scan.next()) {
+                byte[] key = scan.key();
+                byte[] entryKey =
+                        inPartition(
+                                Arrays.copyOfRange(key, byDeadline ? Long.BYTES : 0, key.length));
+                if ((entryKey[1] & FIELDS_MARK) == 0 && !visitor.test(key, entryKey)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Reads the header of an entry as it is, even if it has expired. */
+    Item headerAt(byte[] entryKey) {
+        byte[] name = storedName(entryKey);
+        long length = Names.isLong(name.length) ? Long.MAX_VALUE : Item.headerBytes(name);
+        return new Item(this, name, entryKey)
+                .readHeader(bucket(Layout.KEYS).getStart(entryKey, length));
     }
 
     BucketView bucket(String name) {

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Arrays are shared as in {@link BucketView}. Not thread-safe.
  */
 public final class Elements {
+    /** About what the store adds to the key and value of an entry. */
+    static final int ENTRY_OVERHEAD_BYTES = 16;
+
+    private static final int MEASURED_MAX = 1 << 16;
 
     private final BucketView bucket;
     private final byte[] prefix;
@@ -66,6 +70,22 @@ public final class Elements {
     /** Opens a scan in the range's direction. The caller must close it. */
     public Scan scan(Range range) {
         return bucket.scan(absolute(range), prefix.length);
+    }
+
+    /**
+     * Estimates the disk space, up to about a limit. Too many elements to read count as the limit.
+     */
+    long diskBytes(long bytesMax) {
+        long bytes = 0;
+        try (Scan scan = bucket.scan(Range.prefix(prefix))) {
+            for (int count = 0; bytes < bytesMax && scan.next(); count++) {
+                if (count == MEASURED_MAX) {
+                    return bytesMax;
+                }
+                bytes += bucket.valueLength(scan.key()) + scan.key().length + ENTRY_OVERHEAD_BYTES;
+            }
+        }
+        return bytes;
     }
 
     void clear() {

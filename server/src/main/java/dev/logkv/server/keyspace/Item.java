@@ -316,6 +316,32 @@ public final class Item {
         notify(Type.HASH.eventClass(), "hexpired");
     }
 
+    /** Counts as a use of the key for LRU eviction, even if the client's commands do not. */
+    public void touch() {
+        if (exists()) {
+            keyspace().touch(entryKey);
+        }
+    }
+
+    void markUsed() {
+        if (keyspace().marksUses()) {
+            touch();
+        }
+    }
+
+    /** Estimates the disk space of the stored key; see {@link Elements#diskBytes}. */
+    long diskBytes(long bytesMax) {
+        long keyBytes = (long) entryKey.length + Elements.ENTRY_OVERHEAD_BYTES;
+        long bytes = keyBytes + database.bucket(Layout.KEYS).valueLength(entryKey);
+        bytes += deadline == NO_DEADLINE ? 0 : keyBytes + Long.BYTES;
+        if (!isInline()) {
+            for (String bucket : elementBuckets()) {
+                bytes += elementsIn(bucket).diskBytes(bytesMax - bytes);
+            }
+        }
+        return bytes;
+    }
+
     FieldDeadlines.@Nullable Summary fields() {
         return fields;
     }
@@ -399,7 +425,12 @@ public final class Item {
             storedFieldDeadline = earliestFieldDeadline();
         }
         keyspace().events().add(new KeyEvent.Modified(key()));
+        if (nowStored != stored) {
+            keyspace().countKey(nowStored ? 1 : -1);
+        }
+        markUsed();
         if (nowStored && !stored) {
+            touch();
             notify('n', "new");
         }
         stored = nowStored;

@@ -53,6 +53,8 @@ public final class Keyspace {
     private BooleanSupplier hasRoom = () -> true;
     private boolean countsLookups;
     private boolean keepsExpired;
+    private @Nullable Recency recency;
+    private boolean marksUses;
     private long hits;
     private long misses;
 
@@ -224,6 +226,41 @@ public final class Keyspace {
     /** Sets whether lookups only hide expired keys. While they do, no command may write. */
     public void setKeepsExpired(boolean keeps) {
         keepsExpired = keeps;
+    }
+
+    /** Records the uses of keys from now on. */
+    public void trackRecency(Recency table) {
+        recency = table;
+    }
+
+    /** Sets whether reading a key's value or changing it counts as a use. */
+    public void markUses(boolean marks) {
+        marksUses = marks;
+    }
+
+    /** Returns the number of keys in all databases. */
+    public long countKeys(boolean onlyExpiring) {
+        return databases.stream()
+                .limit(databaseCount())
+                .map(Database::counts)
+                .mapToLong(counts -> onlyExpiring ? counts.expiring() : counts.keys())
+                .sum();
+    }
+
+    boolean marksUses() {
+        return marksUses;
+    }
+
+    void touch(byte[] entryKey) {
+        if (recency != null) {
+            recency.touch(entryKey);
+        }
+    }
+
+    void countKey(int more) {
+        if (recency != null) {
+            recency.count(more);
+        }
     }
 
     /** Returns whether nothing may be written now. */

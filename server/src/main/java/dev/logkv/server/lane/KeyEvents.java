@@ -52,6 +52,7 @@ record KeyEvents(
                 }
                 case KeyEvent.Notification notification -> {
                     statistics.add(Counter.EXPIRED_KEYS, isExpiry(notification) ? 1 : 0);
+                    statistics.add(Counter.EVICTED_KEYS, notification.eventClass() == 'e' ? 1 : 0);
                     publisher.notify(notification);
                 }
                 case KeyEvent.Deferred(Runnable action) -> action.run();

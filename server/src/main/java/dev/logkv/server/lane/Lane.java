@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,11 @@ public final class Lane implements Owner {
     private final Dispatcher dispatcher;
     private final Turns turns;
     private final ExpirySweep sweep;
+    private final long roundBytesMax;
+    private final LongSupplier writeDelay = this::writeDelayMillis;
+
+    /** Null unless the lane has a store with a disk bound. */
+    private final @Nullable Evictor evictor;
 
     /** Null unless this is the lane of a replica that serves Sentinel clients. */
     private final @Nullable Deliveries deliveries;
@@ -118,13 +124,23 @@ public final class Lane implements Owner {
         int commandBytesMax = node.limits().commandBytesMax();
         long commitBytesMax = backend.committer().bytesMax();
         marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
-        long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
+        roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
         cluster = node.cluster();
         boolean isSentinel = node.sentinelName() != null;
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
-        undoLog = new UndoLog(backend, overlay, failures, statistics);
+        evictor =
+                node.diskBound().bytesMax() == 0 || backend.store() == null
+                        ? null
+                        : new Evictor(
+                                this,
+                                backend,
+                                node.diskBound(),
+                                loaders,
+                                failures,
+                                commandBytesMax / Math.max(1, shards));
+        undoLog = new UndoLog(backend, evictor, overlay, failures, statistics);
         keyspace.setRoomCheck(() -> backend.committer().hasRoomFor(ROUND_BYTES_MAX));
         rehearsals = parking.rehearsalsOf(keyspace, backend);
         int bufferBytes = home == null ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES;
@@ -149,6 +165,7 @@ public final class Lane implements Owner {
         var savepoints =
                 new Savepoints(
                         keyspace,
+                        evictor,
                         backend,
                         undoLog,
                         outbox,
@@ -323,7 +340,7 @@ public final class Lane implements Owner {
         try {
             if (!followsSweep) { // or the sweep, which runs first after a stall, starves the
                 // writers
-                pause.stallIfNeeded(backend.committer());
+                pause.stallIfNeeded(writeDelay);
             }
             beginRound(clock.read(startNanos));
             CacheOnly.run(() -> runCommands(startNanos));
@@ -340,7 +357,8 @@ public final class Lane implements Owner {
                 deliveries.settle(dispatcher);
             }
             if (lastRoundSwept) {
-                sweepDue = !pause.isActive() && !isFollower() && sweep.run();
+                sweepDue = evictor != null && mayEvict() && evictor.run(dispatcher, roundBytesMax);
+                sweepDue |= !pause.isActive() && !isFollower() && sweep.run();
                 statistics
                         .spikes()
                         .record(
@@ -353,6 +371,19 @@ public final class Lane implements Owner {
         } finally {
             loaders.flush();
         }
+    }
+
+    private long writeDelayMillis() {
+        return Math.max(
+                backend.committer().writeDelayMillis(),
+                evictor == null ? 0 : evictor.writeDelayMillis());
+    }
+
+    /** Eviction continues while writers wait for it, but not while the store itself stalls. */
+    private boolean mayEvict() {
+        return !isFollower()
+                && (!pause.isActive()
+                        || (pause.isOnlyStalled() && backend.committer().writeDelayMillis() == 0));
     }
 
     private void beginRound(long clockMillis) {
@@ -377,6 +408,9 @@ public final class Lane implements Owner {
         if (deliveries != null) {
             deliveries.distrust();
         }
+        if (evictor != null) {
+            evictor.distrust();
+        }
         watches.invalidateAll();
         blocked.recheckAll();
         if (tracking.clientCount() > 0) {
@@ -398,6 +432,7 @@ public final class Lane implements Owner {
                 effects = keyspace.overlay().drain();
                 roundHasEffects = !effects.buckets().isEmpty();
             }
+            sweepDue |= evictor != null && evictor.count(effects);
             commit = backend.commit(effects, dispatcher.roundUsedData());
         } catch (RuntimeException | Error e) {
             commit = CompletableFuture.<@Nullable Void>failedFuture(e);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Savepoints {
     private final Keyspace keyspace;
+    private final @Nullable Evictor evictor;
     private final Backend backend;
     private final UndoLog undoLog;
     private final Outbox outbox;
@@ -45,6 +46,7 @@ final class Savepoints {
 
     Savepoints(
             Keyspace keyspace,
+            @Nullable Evictor evictor,
             Backend backend,
             UndoLog undoLog,
             Outbox outbox,
@@ -56,6 +58,7 @@ final class Savepoints {
             Statistics statistics,
             Failures failures) {
         this.keyspace = keyspace;
+        this.evictor = evictor;
         this.backend = backend;
         this.undoLog = undoLog;
         this.outbox = outbox;
@@ -141,6 +144,7 @@ final class Savepoints {
     boolean runInternal(Runnable work) {
         Overlay overlay = keyspace.overlay();
         overlay.begin();
+        keyspace.markUses(false);
         try {
             work.run();
             overlay.release();
@@ -174,6 +178,7 @@ final class Savepoints {
         }
         keyspace.seedRandom(seed);
         keyspace.countLookups(command.has(Flag.READONLY));
+        keyspace.markUses(evictor != null && !execution.client().session().isNoTouch());
         try {
             command.run(call);
             tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
@@ -228,7 +233,11 @@ final class Savepoints {
 
     private void afterWrites(Execution execution, Command command, Overlay overlay) {
         if (command.has(Flag.GROWS)) {
-            if (!backend.committer().hasRoomFor(overlay.bytes())) {
+            if (evictor != null) {
+                evictor.checkNotFull();
+            }
+            if (!backend.committer().hasRoomFor(overlay.bytes())
+                    && (evictor == null || !evictor.expectsRoomFor(overlay.bytes()))) {
                 throw Failures.diskFull();
             }
             overlay.markGrowing();

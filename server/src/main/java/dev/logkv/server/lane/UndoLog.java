@@ -10,6 +10,7 @@ import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.BucketView;
@@ -42,6 +43,7 @@ final class UndoLog implements Spill {
     private static final int RECORD_BYTES = 256 << 10;
 
     private final Backend backend;
+    private final @Nullable Evictor evictor;
     private final Overlay overlay;
     private final Failures failures;
     private final Statistics statistics;
@@ -50,11 +52,20 @@ final class UndoLog implements Spill {
     /** The size of the records, which is about the disk space that undoing them takes. */
     private long recordBytes;
 
+    /** The size of the round's commits so far. */
+    private long partBytes;
+
     private boolean needsRecovery = true;
     private @Nullable Throwable failure;
 
-    UndoLog(Backend backend, Overlay overlay, Failures failures, Statistics statistics) {
+    UndoLog(
+            Backend backend,
+            @Nullable Evictor evictor,
+            Overlay overlay,
+            Failures failures,
+            Statistics statistics) {
         this.backend = backend;
+        this.evictor = evictor;
         this.overlay = overlay;
         this.failures = failures;
         this.statistics = statistics;
@@ -63,6 +74,7 @@ final class UndoLog implements Spill {
     /** Undoes any unfinished command, unless the lane follows. It may wait for the disk. */
     void beginRound() {
         failure = null;
+        partBytes = 0;
         if (backend.isFollower()) {
             distrust();
         } else if (needsRecovery && backend.store() != null) {
@@ -159,7 +171,9 @@ final class UndoLog implements Spill {
     }
 
     private void commitNew(Overlay part) {
-        if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)) {
+        partBytes += part.bytes();
+        if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)
+                && (evictor == null || !evictor.expectsRoomFor(partBytes))) {
             throw CommandException.abort(
                     "DISKFULL the disk has no room for so large a change; nothing was changed. Smaller deletes still work");
         }
@@ -206,7 +220,11 @@ final class UndoLog implements Spill {
     }
 
     private void commit(Overlay part) {
-        backend.committer().commitPart(part.drain());
+        Effects effects = part.drain();
+        if (evictor != null) {
+            evictor.count(effects);
+        }
+        backend.committer().commitPart(effects);
         statistics.reportProgress();
     }
 

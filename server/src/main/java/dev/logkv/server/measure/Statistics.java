@@ -28,6 +28,7 @@ public final class Statistics {
         EXPIRED_KEYS,
         /** Fields of hashes that were deleted for their deadlines. */
         EXPIRED_SUBKEYS,
+        EVICTED_KEYS,
         KEYSPACE_HITS,
         KEYSPACE_MISSES,
         /** Clients that were closed because their input or their unread output exceeded a limit. */

@@ -23,6 +23,7 @@ public record Node(
         @Nullable Cluster cluster,
         @Nullable String sentinelName,
         Limits limits,
+        DiskBound diskBound,
         WallClock clock,
         Statistics statistics,
         SlowLog slowLog,
@@ -39,6 +40,7 @@ public record Node(
             @Nullable Cluster cluster,
             @Nullable String sentinelName,
             Limits limits,
+            DiskBound diskBound,
             InstantSource time,
             UserSource users) {
         var clock = new WallClock(time);
@@ -55,6 +57,7 @@ public record Node(
                 cluster,
                 sentinelName,
                 limits,
+                diskBound,
                 clock,
                 statistics,
                 new SlowLog(limits.commandBytesMax()),

@@ -7,7 +7,6 @@ import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
-import dev.logkv.server.spi.Committer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,12 +68,12 @@ public final class Pause {
         return isStalled && timer == null;
     }
 
-    /** Holds the writers back for as long as a committer asks for that. */
-    public void stallIfNeeded(Committer committer) {
-        long millis = isStalled ? 0 : committer.writeDelayMillis();
+    /** Holds the writers back for as long as a lane asks for that. */
+    public void stallIfNeeded(LongSupplier delayMillis) {
+        long millis = isStalled ? 0 : delayMillis.getAsLong();
         if (millis > 0) {
             isStalled = true;
-            var _ = loop.schedule(() -> checkStall(committer), millis, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> checkStall(delayMillis), millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -99,10 +99,10 @@ public final class Pause {
         return true;
     }
 
-    private void checkStall(Committer committer) {
+    private void checkStall(LongSupplier delayMillis) {
         isStalled = false;
         try {
-            stallIfNeeded(committer);
+            stallIfNeeded(delayMillis);
         } finally {
             if (!isStalled) {
                 release();

@@ -10,6 +10,9 @@ public final class Headroom {
 
     private static final long MEASURE_AFTER_BYTES = 1 << 20;
 
+    /** A measurement that has found too little room is repeated sooner. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final LongSupplier source;
     private long headroomBytes;
     private long writtenBytes;
@@ -27,7 +30,7 @@ public final class Headroom {
     public boolean hasRoomFor(long bytes) {
         // A batch that is larger than a log segment needs a little more than twice its size.
         long needed = 2 * bytes + bytes / 2;
-        if (stale || (writtenBytes > 0 && needed > headroomBytes - writtenBytes)) {
+        if (stale || (needed > headroomBytes - writtenBytes && mayHaveChanged())) {
             measure();
         }
         return needed <= headroomBytes - writtenBytes;
@@ -49,6 +52,10 @@ public final class Headroom {
     /** Discards the last measurement, after a failed write. */
     public void invalidate() {
         stale = true;
+    }
+
+    private boolean mayHaveChanged() {
+        return writtenBytes > 0 || System.nanoTime() - measuredNanos >= RETRY_NANOS;
     }
 
     private void measure() {

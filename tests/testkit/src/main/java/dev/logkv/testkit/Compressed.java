@@ -26,7 +26,8 @@ public final class Compressed {
                 options.resources(),
                 options.expiryClock(),
                 options.verifyReads(),
-                options.scrubBytesPerSecond());
+                options.scrubBytesPerSecond(),
+                options.diskBytesMax());
     }
 
     /** Returns random bytes; for half of the seeds they repeat, so that they compress. */

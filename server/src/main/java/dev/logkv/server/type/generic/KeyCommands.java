@@ -56,7 +56,7 @@ public final class KeyCommands {
         group.read("touch", -2, keys)
                 .keys(KeyPositions.ALL, ANY)
                 .ordinary(FAST)
-                .runs(call -> countKeys(call, Item::exists));
+                .runs(call -> countKeys(call, KeyCommands::touch));
         group.read("type", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
@@ -96,6 +96,11 @@ public final class KeyCommands {
             count += action.test(call.header(i)) ? 1 : 0;
         }
         call.reply().integer(count);
+    }
+
+    private static boolean touch(Item item) {
+        item.touch();
+        return item.exists();
     }
 
     private static void rename(Call call) {

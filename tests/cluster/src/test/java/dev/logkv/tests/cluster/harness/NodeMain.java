@@ -95,6 +95,8 @@ public final class NodeMain {
             case "sentinelName" -> options.sentinelName(value);
             case "notify" -> options.notifyKeyspaceEvents(value);
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
+            case "cache" ->
+                    options.diskBytesMax(Long.parseLong(value)).evictionPolicy("allkeys-lru");
             case "clusterTls" ->
                     options.clusterTls(Path.of(parts[0]), Path.of(parts[1]), Path.of(parts[2]));
             case "clockOffset" -> setClockOffset(value);

@@ -1,0 +1,264 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheOnly;
+import dev.logkv.LogKV;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Recency;
+import dev.logkv.server.keyspace.Victim;
+import dev.logkv.server.keyspace.VictimSearch;
+import dev.logkv.server.node.DiskBound;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.storage.Overlay;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the live data of a bounded store at its limit. The store itself enforces the bound on its
+ * files; this class sees to it that writes still find room.
+ *
+ * <p>A deletion frees the disk only after a compaction, so evicting until disk use falls would
+ * empty the cache. Instead, a loader takes a {@link SpaceSurvey} of the live data, and the sweep's
+ * rounds delete its victims. The two alternate, so no excess is evicted twice. Writers that outrun
+ * either eviction or compaction are held back, as in a write stall.
+ */
+final class Evictor {
+    /** A survey is due when the live data may exceed its limit by this part of the bound. */
+    private static final int SURVEY_PART = 64;
+
+    /** Writers wait when it may do so by this part. */
+    private static final int HOLD_PART = 24;
+
+    /** A commit up to this part of the bound can count on compactions to make room for it. */
+    private static final int COMMIT_PART = 16;
+
+    /** Writers also wait unless there is room for this part of the bound, or for the maximum. */
+    private static final int ROOM_PART = 128;
+
+    private static final long ROOM_BYTES_MAX = 4 << 20;
+    private static final long HOLD_MILLIS = 2;
+    private static final int ROUND_KEYS_MAX = 2048;
+
+    /** After this time, any change is worth a survey, and a store without room is starved. */
+    private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Writers wait this long for any progress. After that, they fail if they find no room. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final LogKV store;
+    private final Committer committer;
+    private final DiskBound bound;
+    private final Loaders loaders;
+    private final Failures failures;
+    private final Recency recency;
+    private final long bytesMax;
+    private final ArrayDeque<Victim> victims = new ArrayDeque<>();
+    private VictimSearch search;
+
+    /** The result of the last survey. */
+    private long liveBytes;
+
+    private long storedBytes;
+
+    /** What was written since that survey began, less what was evicted. */
+    private long addedBytes;
+
+    private boolean isFull;
+    private boolean isChanged = true;
+    private boolean isUrgent = true;
+    private boolean isSurveying;
+    private boolean hasFailed;
+    private long surveyedNanos = System.nanoTime();
+    private long roomNanos = surveyedNanos;
+    private long progressNanos = surveyedNanos;
+    private long roundNameBytes;
+
+    Evictor(
+            Lane lane,
+            Backend backend,
+            DiskBound bound,
+            Loaders loaders,
+            Failures failures,
+            long memoryBytes) {
+        this.lane = lane;
+        this.bound = bound;
+        this.loaders = loaders;
+        this.failures = failures;
+        keyspace = lane.keyspace();
+        store = Objects.requireNonNull(backend.store());
+        committer = backend.committer();
+        bytesMax = store.diskBytesMax();
+        recency = new Recency(memoryBytes);
+        search = newSearch();
+        keyspace.trackRecency(recency);
+    }
+
+    /** Fails a command that has added data, if the data is at its limit and cannot be evicted. */
+    void checkNotFull() {
+        if (isFull && search.policy() == bound.policy()) {
+            throw CommandException.abort(
+                    "OOM command not allowed when the data is at the limit of 'max-disk' and the policy "
+                            + bound.policy().label()
+                            + " finds no key to evict; reads and deletes still work");
+        }
+    }
+
+    /** Returns whether a commit that finds no room should wait for it in the store. */
+    boolean expectsRoomFor(long bytes) {
+        return bytes <= bytesMax / COMMIT_PART && System.nanoTime() - roomNanos < PATIENCE_NANOS;
+    }
+
+    /** Returns for how long writers should be held back; usually 0. */
+    long writeDelayMillis() {
+        long now = System.nanoTime();
+        boolean isExempt = lane.isFollower() || isFull;
+        boolean hasRoom = isExempt || hasRoom();
+        roomNanos = hasRoom ? now : roomNanos;
+        if (isExempt || (hasRoom && excessBytes() < bytesMax / HOLD_PART)) {
+            progressNanos = now;
+            return 0;
+        }
+        return now - progressNanos < PATIENCE_NANOS ? HOLD_MILLIS : 0;
+    }
+
+    /** Accounts for writes that are about to be committed. Returns whether {@link #run} is due. */
+    boolean count(Effects effects) {
+        if (effects.buckets().isEmpty()) {
+            return false;
+        }
+        isChanged = true;
+        addedBytes += effects.grows() ? effects.bytes() : 0;
+        return !isSurveying && !isFull && excessBytes() >= bytesMax / SURVEY_PART;
+    }
+
+    /** Forgets the last survey, because the store may have changed other than by this lane. */
+    void distrust() {
+        victims.clear();
+        setLiveBytes(0);
+        isFull = false;
+        isUrgent = true;
+    }
+
+    /** Evicts some keys or starts a survey. Returns whether it should run again at once. */
+    boolean run(Dispatcher dispatcher, long roundBytesMax) {
+        if (isSurveying) {
+            return false;
+        }
+        if (search.policy() != bound.policy()) {
+            search = newSearch();
+            distrust();
+        }
+        if (victims.isEmpty()) {
+            if (isSurveyDue()) {
+                beginSurvey();
+            }
+            return false;
+        }
+        // The survey has just read what the deletions read.
+        CacheOnly.suspend(() -> evictSome(dispatcher, roundBytesMax));
+        return true;
+    }
+
+    private void evictSome(Dispatcher dispatcher, long roundBytesMax) {
+        roundNameBytes = 0;
+        for (int count = 0;
+                count < ROUND_KEYS_MAX
+                        && !victims.isEmpty()
+                        && keyspace.overlay().bytes() + roundNameBytes < roundBytesMax;
+                count++) {
+            dispatcher.runInternal(() -> evict(victims.remove()));
+        }
+    }
+
+    private void evict(Victim victim) {
+        int nameBytes = victim.evict(keyspace, search.policy(), recency);
+        if (nameBytes >= 0) {
+            roundNameBytes += nameBytes;
+            addedBytes -= victim.bytes();
+            progressNanos = System.nanoTime();
+        }
+    }
+
+    private boolean isSurveyDue() {
+        if (System.nanoTime() - surveyedNanos >= SURVEY_NANOS
+                && (isChanged || hasFailed || isFull || isStarved())) {
+            return true;
+        }
+        return !hasFailed
+                && (isUrgent || (isFull ? isChanged : excessBytes() >= bytesMax / SURVEY_PART));
+    }
+
+    private void beginSurvey() {
+        Keyspace own = keyspace.fork().apply(new Overlay(store, Long.MAX_VALUE));
+        boolean isStarved = isStarved();
+        long countedBytes = addedBytes;
+        var result = new CompletableFuture<SpaceSurvey>();
+        var _ =
+                result.completeAsync(
+                        () -> SpaceSurvey.take(store, own, search, isStarved),
+                        task ->
+                                loaders.add(
+                                        new Loaders.Load(
+                                                List.of(task),
+                                                () -> endSurvey(result, countedBytes))));
+        isSurveying = true;
+        isChanged = false;
+    }
+
+    private void endSurvey(CompletableFuture<SpaceSurvey> result, long countedBytes) {
+        isSurveying = false;
+        surveyedNanos = System.nanoTime();
+        if (lane.isFollower()) {
+            return;
+        }
+        hasFailed = result.isCompletedExceptionally();
+        if (hasFailed) {
+            failures.ofCommand(result.exceptionNow());
+            return;
+        }
+        SpaceSurvey survey = result.resultNow();
+        setLiveBytes(survey.liveBytes());
+        progressNanos = survey.storedBytes() < storedBytes ? surveyedNanos : progressNanos;
+        storedBytes = survey.storedBytes();
+        addedBytes -= countedBytes;
+        isFull = survey.isFull();
+        isUrgent = survey.isShort();
+        victims.addAll(survey.victims());
+        recency.fit(survey.keys());
+        if (!isFull) {
+            lane.scheduleSweep();
+        }
+    }
+
+    private boolean hasRoom() {
+        try {
+            return committer.hasRoomFor(Math.min(bytesMax / ROOM_PART, ROOM_BYTES_MAX));
+        } catch (RuntimeException _) {
+            return true; // the store is closed or has failed, which the commands report
+        }
+    }
+
+    private boolean isStarved() {
+        return System.nanoTime() - roomNanos >= SURVEY_NANOS && !hasRoom();
+    }
+
+    private long excessBytes() {
+        return liveBytes + addedBytes - bytesMax / SpaceSurvey.LIVE_PART;
+    }
+
+    private void setLiveBytes(long bytes) {
+        bound.addLiveBytes(bytes - liveBytes);
+        liveBytes = bytes;
+    }
+
+    private VictimSearch newSearch() {
+        return new VictimSearch(bound.policy(), recency, keyspace.random().nextLong());
+    }
+}

@@ -1,0 +1,74 @@
+package dev.logkv.server.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.LogKV;
+import dev.logkv.build.DiskUse;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.testing.RespClient;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EvictionTest {
+    private static final long BOUND = 32 << 20;
+    private static final String VALUE = "v".repeat(64 << 10);
+    private static final int KEYS_PER_BOUND = (int) (BOUND / VALUE.length());
+
+    @TempDir Path directory;
+
+    @Test
+    @Tag("slow")
+    void writes_atTheLimit_areRefusedUntilAPolicyEvicts() {
+        ServerOptions options = ServerOptions.builder().port(0).diskBytesMax(BOUND).build();
+        try (var disk = new DiskUse(directory);
+                LogKVServer server = LogKVServer.start(directory, options);
+                var client = new RespClient(server.address());
+                var subscriber = new RespClient(server.address())) {
+            client.run("KV.PUT bucket key kept");
+            client.run("SET hot kept");
+            int count = 0;
+            String reply;
+            do {
+                reply = client.call("SET", count++, VALUE);
+            } while (reply.equals("+OK"));
+            assertThat(reply).startsWith("-OOM command not allowed");
+            assertThat(count).isBetween(KEYS_PER_BOUND * 4 / 10, KEYS_PER_BOUND * 6 / 10);
+            assertThat(client.run("INFO")).contains("evicted_keys:0", "max_disk_bytes:" + BOUND);
+            assertThat(client.run("TOUCH hot")).isEqualTo(":1");
+            assertThat(client.run("DEL 0")).isEqualTo(":1");
+
+            subscriber.run("SUBSCRIBE __keyevent@0__:evicted");
+            client.run("CONFIG SET notify-keyspace-events Ee maxmemory-policy allkeys-lru");
+            for (int i = 0; i < KEYS_PER_BOUND; i++) {
+                assertThat(client.call("SET", count++, VALUE)).isEqualTo("+OK");
+                assertThat(client.run("GET hot")).isEqualTo("kept");
+            }
+            assertThat(subscriber.read()).startsWith("[message, __keyevent@0__:evicted");
+            assertThat(client.run("INFO"))
+                    .contains("maxmemory_policy:allkeys-lru")
+                    .doesNotContain("evicted_keys:0");
+            assertThat(client.list("KEYS", "*")).hasSizeGreaterThan(KEYS_PER_BOUND / 3);
+            assertThat(client.run("KV.GET bucket key")).isEqualTo("kept");
+            assertThat(disk.peakBytes()).isLessThanOrEqualTo(BOUND);
+        }
+    }
+
+    @Test
+    void options_thatCannotWork_areRefused() {
+        assertThatThrownBy(() -> ServerOptions.builder().diskBytesMax(BOUND - 1))
+                .hasMessageContaining("at least 32 MiB");
+        assertThatThrownBy(() -> ServerOptions.builder().evictionPolicy("volatile-lfu"))
+                .hasMessageContaining("use volatile-lru");
+        assertThatThrownBy(() -> ServerOptions.builder().evictionPolicy("allkeys-lru").build())
+                .hasMessageContaining("--max-disk");
+        ServerOptions bounded = ServerOptions.builder().port(0).diskBytesMax(BOUND).build();
+        try (LogKV unbounded = LogKV.inMemory()) {
+            assertThatThrownBy(() -> LogKVServer.start(unbounded, bounded))
+                    .hasMessageContaining("storeOptions()");
+        }
+    }
+}
