@@ -31,6 +31,7 @@ import dev.logkv.server.node.Node;
 import dev.logkv.server.script.Functions;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.type.bucket.BucketCommands;
+import dev.logkv.server.type.generic.DumpCommands;
 import dev.logkv.server.type.generic.KeyCommands;
 import dev.logkv.server.type.geo.GeoCommands;
 import dev.logkv.server.type.hash.HashCommands;
@@ -152,6 +153,7 @@ final class Commands {
         }
 
         KeyCommands.declare(table);
+        DumpCommands.declare(table, nodeLimits);
         StringCommands.declare(table);
         HyperLogLogCommands.declare(table);
         HashCommands.declare(table);

@@ -67,7 +67,7 @@ final class PackedReader {
         return Numbers.parseInteger(digits, MALFORMED);
     }
 
-    /** Accepts the field with and without a leading zero. */
+    /** Also accepts the shortest form, which Redis 8 and Valkey write. */
     private void skipTrailer(long entryBytes) {
         long size = input.next();
         for (int left = trailerBytes(entryBytes) - 1; left > 0 && size != entryBytes; left--) {

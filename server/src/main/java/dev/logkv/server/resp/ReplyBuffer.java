@@ -122,6 +122,16 @@ public final class ReplyBuffer {
         filler.accept(bytes, start);
     }
 
+    /** Writes a bulk string of unknown length, whose parts the source passes to its argument. */
+    public void bulkInParts(Consumer<Consumer<byte[]>> source) {
+        int start = length;
+        source.accept(this::encoded);
+        int count = length - start;
+        insert(start, () -> header('$', count));
+        reserve(2);
+        endLine();
+    }
+
     /** Writes text for display: a verbatim string; in RESP2, a bulk string. */
     public void verbatim(String text) {
         int start = length;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "suite redis-suite")
 class RedisSuiteTest {
     private static final String UNITS =
-            "type/string,type/incr,expire,keyspace,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list,type/stream,type/stream-cgroups,bitops,bitfield,hyperloglog,geo";
+            "type/string,type/incr,expire,keyspace,dump,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list,type/stream,type/stream-cgroups,bitops,bitfield,hyperloglog,geo";
     private static final double PASSED_PERCENT_MIN = 97;
 
     @Test

@@ -30,7 +30,7 @@ public final class SortedSetValue extends MemberTable {
     }
 
     /** Returns the score of an entry of a sorted set. */
-    static double scoreOf(Entry entry) {
+    public static double scoreOf(Entry entry) {
         return decode(entry.value());
     }
 
@@ -41,7 +41,7 @@ public final class SortedSetValue extends MemberTable {
     }
 
     /** Adds a member that is absent. */
-    void add(byte[] member, double score) {
+    public void add(byte[] member, double score) {
         insert(member, encode(score));
     }
 

@@ -1,0 +1,20 @@
+package dev.logkv.server.rdb;
+
+import dev.logkv.testkit.fuzz.FuzzRun;
+import dev.logkv.testkit.fuzz.JazzerRun;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Fuzzes the RDB parser. */
+class RdbFuzzTest {
+    @Test
+    void read_mutationsOfRealRecords_givesValuesOrAFormatError() {
+        FuzzRun.of(RdbFuzz.TARGET);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    void read_whatJazzerFinds_givesValuesOrAFormatError() throws Exception {
+        JazzerRun.of(RdbFuzz.TARGET);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.logkv.server.type.generic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.rdb.PayloadWriter;
+import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.testing.TestServer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code DUMP} and {@code RESTORE}. */
+class DumpCommandsTest {
+    @RegisterExtension final TestServer server = new TestServer();
+
+    @ParameterizedTest
+    @CsvSource({
+        "APPEND k #-0123456789012345678901234567890, GET k",
+        "RPUSH k #, LRANGE k 0 -1",
+        "SADD k #, SORT k",
+        "ZADD k #.1 m#, ZRANGE k 0 -1 WITHSCORES",
+        "HSET k f# #, HGETALL k",
+        "HSETEX k EX # FIELDS 1 f# v, HPEXPIRETIME k FIELDS 3 f1 f2 f300",
+        "XADD k #-1 f# v, XRANGE k - +"
+    })
+    void restore_ofADump_givesTheSameValue(String write, String read) {
+        for (int i = 1; i <= 300; i++) {
+            server.run(write.replace("#", "" + i));
+            if (i == 2 || i == 300) {
+                assertSurvives(read);
+            }
+        }
+        server.run("DEL k");
+        assertThat(server.elements()).isZero();
+    }
+
+    @Test
+    void restore_ofAStream_keepsGroupsAndPendingEntries() {
+        Stream.of(
+                        "XADD k 1-1 a b",
+                        "XADD k 2-0 a c",
+                        "XADD k 3-0 a d",
+                        "XGROUP CREATE k g 0",
+                        "XREADGROUP GROUP g ann STREAMS k >",
+                        "XCLAIM k g bob 0 2-0 RETRYCOUNT 7",
+                        "XDEL k 3-0")
+                .forEach(server::run);
+        server.advance(500);
+
+        assertSurvives("XINFO STREAM k FULL");
+    }
+
+    @Test
+    void restore_withOptions_setsTheDeadlineOrRefuses() {
+        server.run("SET k v");
+        String dump = server.run("DUMP k");
+
+        assertThat(restore(0, dump)).startsWith("-BUSYKEY");
+        assertThat(restore(-1, dump, "REPLACE")).contains("Invalid TTL");
+        assertThat(restore(Long.MAX_VALUE, dump, "REPLACE")).contains("invalid expire time");
+        assertThat(restore(0, dump, "FREQ", 256)).contains("Invalid FREQ");
+        assertThat(restore(0, dump, "FREQ", 1, "IDLETIME", 1)).contains("syntax");
+        assertThat(restore(0, dump.replace('v', 'w'), "REPLACE")).contains("checksum");
+        restore(70, dump, "REPLACE", "IDLETIME", 5);
+        server.expect("PTTL k", ":70");
+        restore(TestServer.START_MILLIS + 9, dump, "REPLACE", "ABSTTL");
+        server.expect("PTTL k", ":9");
+        restore(1, dump, "REPLACE", "ABSTTL");
+        server.expect("DUMP k", "nil");
+    }
+
+    @Test
+    void restore_ofExpiredFields_leavesNothing() {
+        server.run("HSETEX k PX 10 FIELDS 1 f v");
+        String dump = server.run("DUMP k");
+        restore(1, dump, "REPLACE", "ABSTTL");
+        server.advance(11);
+
+        assertThat(restore(0, dump)).isEqualTo("+OK");
+
+        server.expect("DBSIZE", ":0");
+        assertThat(server.elements() + server.entries("redis.expiry")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "2, 2", "1, 2", "9223372036854775807, 1"})
+    void restore_ofAMalformedSet_keepsTheOldValue(long declared, int members) {
+        var payload = new StringBuilder();
+        var out = new PayloadWriter(part -> payload.append(Text.of(part)));
+        out.begin(RdbElements.Shape.SET, declared);
+        IntStream.range(0, members).forEach(_ -> out.string(Text.bytes("same")));
+        out.finish();
+        server.run("SET k old");
+
+        assertThat(restore(0, payload, "REPLACE")).isEqualTo("-ERR Bad data format");
+        server.expect("GET k", "old");
+    }
+
+    private void assertSurvives(String read) {
+        String before = server.run(read);
+        assertThat(before).doesNotStartWith("-");
+        assertThat(restore(0, server.run("DUMP k"), "REPLACE")).isEqualTo("+OK");
+        server.expect(read, before);
+    }
+
+    private String restore(Object... arguments) {
+        return server.client()
+                .call(Stream.concat(Stream.of("RESTORE", "k"), Stream.of(arguments)).toArray());
+    }
+}
