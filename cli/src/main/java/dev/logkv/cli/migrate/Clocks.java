@@ -4,6 +4,7 @@ import dev.logkv.server.client.Endpoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates times from the source's clock to the target's. They are copied exactly if the clocks
@@ -17,31 +18,39 @@ final class Clocks {
     /** Its reply for a missing key. */
     static final long ABSENT = -2;
 
+    /** A deadline that has passed on any clock. */
+    static final long LONG_AGO = 1;
+
     /** Clocks that are closer than this count as equal. */
     private static final long SKEW_MILLIS_MAX = 1000;
 
     /** Covers that skew, and the error of a time that is computed from {@code TIME}. */
-    private static final long TOLERANCE_MILLIS = 2 * SKEW_MILLIS_MAX;
+    static final long TOLERANCE_MILLIS = 2 * SKEW_MILLIS_MAX;
 
     private static final int SAMPLES = 3;
 
-    private final Deployment source;
+    /** Null for a file, whose times are not shifted. */
+    private final @Nullable Deployment source;
+
     private final Deployment target;
 
     /** Each node's clock minus {@link #localMillis}. Measured once, so that shifts are stable. */
     private final Map<Endpoint, Long> offsets = new HashMap<>();
 
-    Clocks(Deployment source, Deployment target) {
+    Clocks(@Nullable Deployment source, Deployment target) {
         this.source = source;
         this.target = target;
     }
 
     /** Returns the largest shift between any two masters. */
     long largestShift() {
+        if (source == null) {
+            return 0;
+        }
         long largest = 0;
         for (Endpoint from : source.topology().masters()) {
             for (Endpoint to : target.topology().masters()) {
-                long shift = shift(from, to);
+                long shift = shift(source, from, to);
                 largest = Math.abs(shift) > Math.abs(largest) ? shift : largest;
             }
         }
@@ -53,8 +62,8 @@ final class Clocks {
         if (time < 0) {
             return time;
         }
-        long shift = shift(source.owner(key), target.owner(key));
-        return shift > Long.MAX_VALUE - time ? Long.MAX_VALUE : Math.max(1, time + shift);
+        long shift = source == null ? 0 : shift(source, source.owner(key), target.owner(key));
+        return shift > Long.MAX_VALUE - time ? Long.MAX_VALUE : Math.max(LONG_AGO, time + shift);
     }
 
     /** Returns whether a time in the target is the translation of one in the source. */
@@ -72,8 +81,8 @@ final class Clocks {
                 && deadline <= side.call(Request.near(key, "TIME")).millis() + TOLERANCE_MILLIS;
     }
 
-    private long shift(Endpoint from, Endpoint to) {
-        long shift = offset(target, to) - offset(source, from);
+    private long shift(Deployment side, Endpoint from, Endpoint to) {
+        long shift = offset(target, to) - offset(side, from);
         return Math.abs(shift) > SKEW_MILLIS_MAX ? shift : 0;
     }
 

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deployment implements AutoCloseable {
 
+    /**
+     * The size of a pipeline whose replies may be large. It fits into the sockets' buffers, so
+     * sending it cannot wait for a server that waits for its replies to be read.
+     */
+    static final long DUPLEX_BYTES = 128 << 10;
+
+    private static final Pattern CLIENT = Pattern.compile("id=(\\d+) addr=(\\S+)");
+
     private final Login login;
+    private final boolean isWritten;
     private final Duration timeout;
     private final Map<Endpoint, Node> nodes = new HashMap<>();
+
+    /** For each node, the command that ends the latest connection to it. */
+    private final Map<Endpoint, Request> fences = new HashMap<>();
 
     /** The nodes to ask for the topology. */
     private final Set<Endpoint> seeds = new LinkedHashSet<>();
@@ -34,7 +49,8 @@ final class Deployment implements AutoCloseable {
     private int database;
     private long receivedBytes;
 
-    Deployment(Login login, Duration timeout) {
+    Deployment(Login login, Duration timeout, boolean isWritten) {
+        this.isWritten = isWritten;
         this.login = login;
         this.timeout = timeout;
         seeds.add(login.endpoint);
@@ -63,9 +79,16 @@ final class Deployment implements AutoCloseable {
         Outage first = null;
         for (Endpoint seed : seeds) {
             try {
-                return "1".equals(call(seed, "INFO", "cluster").info().get("cluster_enabled"))
-                        ? Topology.of(call(seed, "CLUSTER", "SLOTS"), seed, login)
-                        : Topology.standalone(seed);
+                String enabled = call(seed, "INFO", "cluster").info().get("cluster_enabled");
+                if ("0".equals(enabled)) {
+                    return Topology.standalone(seed);
+                }
+                // A node that hides the section must not pass for the whole cluster.
+                Reply slots = call(seed, "CLUSTER", "SLOTS");
+                Refusal refusal = slots.refusal();
+                return enabled == null && refusal != null && !refusal.reason().contains("NOPERM")
+                        ? Topology.standalone(seed)
+                        : Topology.of(slots, seed, login);
             } catch (Outage e) {
                 first = Objects.requireNonNullElse(first, e);
             }
@@ -111,7 +134,7 @@ final class Deployment implements AutoCloseable {
     }
 
     Reply call(Endpoint node, @Nullable Pager pager, Object[] words) {
-        return exchange(Map.of(node, List.of(Request.near(new byte[0], words))), pager).getFirst();
+        return exchange(Map.of(node, List.of(Request.keyless(words))), pager).getFirst();
     }
 
     /** Runs a command without a key on every master. */
@@ -136,7 +159,7 @@ final class Deployment implements AutoCloseable {
      */
     List<Reply> run(List<Request> requests, @Nullable Pager pager) {
         Topology known = topology();
-        if (!known.isCluster()) {
+        if (known.owners().size() == 1) {
             return exchange(Map.of(known.owner(0), requests), pager);
         }
         int[] slots = requests.stream().mapToInt(request -> known.slot(request.route)).toArray();
@@ -203,9 +226,37 @@ final class Deployment implements AutoCloseable {
     }
 
     private Node node(Endpoint endpoint) {
-        Node node = nodes.computeIfAbsent(endpoint, _ -> new Node(login, endpoint, timeout));
+        Node node = nodes.get(endpoint);
+        if (node == null) {
+            node = new Node(login, endpoint, timeout);
+            nodes.put(endpoint, node);
+            if (isWritten) {
+                fence(endpoint, node);
+            }
+        }
         node.select(database);
         return node;
+    }
+
+    /**
+     * Ends the previous connection on the server's side, if the user may. Writes that are delayed
+     * on it could otherwise arrive after their keys have been verified.
+     */
+    private void fence(Endpoint endpoint, Node node) {
+        List<Request> requests =
+                Stream.concat(
+                                Stream.ofNullable(fences.get(endpoint)),
+                                Stream.of(Request.keyless("CLIENT", "INFO")))
+                        .toList();
+        node.send(requests);
+        Reply info = node.receive(requests.size(), Pager.ELEMENT_BYTES_MAX).getLast();
+        Matcher client = CLIENT.matcher(info.refusal() == null ? info.text() : "");
+        if (client.lookingAt()) {
+            fences.put(
+                    endpoint,
+                    Request.keyless(
+                            "CLIENT", "KILL", "ID", client.group(1), "ADDR", client.group(2)));
+        }
     }
 
     @Override

@@ -1,8 +1,10 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.command.CommandFailure;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,6 +20,9 @@ final class Inventory {
 
     /** Redis's default of {@code proto-max-bulk-len}. */
     private static final long ARGUMENT_BYTES_MAX = 512 << 20;
+
+    /** A server that seems to have more databases probably ignores {@code SELECT}. */
+    private static final int PROBED_DATABASES_MAX = 1024;
 
     private final Deployment deployment;
 
@@ -51,8 +56,61 @@ final class Inventory {
         return ids;
     }
 
-    /** Returns the indexes of the databases that have keys. */
+    /** Returns whether all masters have a section of {@code INFO}. Proxies often lack some. */
+    boolean hasSection(String name) {
+        return deployment.callMasters("INFO", name).stream()
+                .allMatch(reply -> reply.text().toLowerCase(Locale.ROOT).contains("# " + name));
+    }
+
+    /** Returns whether {@code INFO keyspace} has all {@link #databases}. */
+    boolean isListComplete() {
+        return listedDatabases().containsAll(databases());
+    }
+
+    /** Returns the indexes of the databases that have keys. Selects database 0. */
     SortedSet<Integer> databases() {
+        deployment.select(0);
+        SortedSet<Integer> listed = listedDatabases();
+        boolean hasSection = hasSection("keyspace");
+        boolean isPlausible = hasSection && (listed.contains(0) || keyCount() == 0);
+        return isPlausible && !listed.isEmpty() ? listed : probedDatabases(isPlausible);
+    }
+
+    /**
+     * Counts the keys of each database. A server without {@code SELECT} shows its clients only one.
+     *
+     * @param seemsEmpty whether {@code INFO} says so, which stands unless a key is found
+     */
+    private SortedSet<Integer> probedDatabases(boolean seemsEmpty) {
+        SortedSet<Integer> indexes = new TreeSet<>();
+        String problem = "it accepts any number in SELECT";
+        for (int index = 0; index <= PROBED_DATABASES_MAX; index++) {
+            try {
+                deployment.select(index);
+                if (keyCount() > 0) {
+                    indexes.add(index);
+                }
+            } catch (Refusal e) {
+                if (index > 0
+                        && (e.isUnknownCommand()
+                                || e.reason().matches(".*(out of range|cluster mode).*"))) {
+                    return indexes;
+                }
+                problem = e.reason();
+                break;
+            } finally {
+                deployment.select(0);
+            }
+        }
+        if (seemsEmpty && indexes.isEmpty()) {
+            return indexes;
+        }
+        throw CommandFailure.unusable(
+                "cannot find the databases of the %s: it has no INFO keyspace, and %s"
+                        .formatted(deployment.side(), problem));
+    }
+
+    private SortedSet<Integer> listedDatabases() {
         SortedSet<Integer> indexes = new TreeSet<>();
         for (Reply reply : deployment.callMasters("INFO", "keyspace")) {
             for (String name : reply.info().keySet()) {
@@ -86,9 +144,22 @@ final class Inventory {
         return sum(database, "expires");
     }
 
-    /** Returns whether a hash has fields with a deadline, as in Redis 7.4 and Valkey 9. */
-    boolean hasExpiringFields(int database) {
-        return sum(database, "subexpiry") + sum(database, "keys_with_volatile_items") > 0;
+    /** Returns the number of keys without a deadline. */
+    long lastingCount(int database) {
+        return values("keyspace", "db" + database).stream()
+                .mapToLong(line -> counter(line, "keys") - counter(line, "expires"))
+                .sum();
+    }
+
+    /** Returns the number of hashes that have fields with a deadline. */
+    long expiringHashCount(int database) {
+        return sum(database, "subexpiry") + sum(database, "keys_with_volatile_items");
+    }
+
+    boolean mayHaveExpiringFields(int database) {
+        return values("keyspace", "db" + database).isEmpty()
+                ? FieldDeadlines.areSupported(deployment)
+                : expiringHashCount(database) > 0;
     }
 
     private long sum(int database, String counter) {
@@ -134,13 +205,6 @@ final class Inventory {
                 .flatMap(reply -> reply.list().stream())
                 .filter(element -> !element.isNull())
                 .toList();
-    }
-
-    /** Returns whether the user lacks the permission for a command. */
-    boolean denies(Object... command) {
-        return deployment.callMasters(command).stream()
-                .flatMap(reply -> Stream.ofNullable(reply.refusal()))
-                .anyMatch(refusal -> refusal.reason().contains("NOPERM"));
     }
 
     /** Returns the size of the largest argument. A server closes the connection at a larger one. */

@@ -2,17 +2,26 @@ package dev.logkv.cli.migrate;
 
 import java.util.function.BiConsumer;
 
-/** What the steps of a migration share. */
-record Job(
-        Deployment source,
-        Deployment target,
-        Clocks clocks,
-        long requestBytesMax,
-        Progress progress,
-        Report report) {
+/** What the steps of a {@link ScanCopy} share. */
+record Job(Deployment source, Destination destination) {
+    Deployment target() {
+        return destination.deployment;
+    }
+
+    Clocks clocks() {
+        return destination.clocks;
+    }
+
+    Progress progress() {
+        return destination.progress;
+    }
+
+    Report report() {
+        return destination.report;
+    }
 
     Writes writes(BiConsumer<byte[], Refusal> refused) {
-        return new Writes(target, requestBytesMax, refused);
+        return destination.writes(refused);
     }
 
     /** Returns writes that throw the first refusal. */

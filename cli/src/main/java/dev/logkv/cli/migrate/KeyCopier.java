@@ -24,14 +24,14 @@ final class KeyCopier {
     private final Job job;
     private final int database;
     private final KeyReader reader;
-    private final boolean hasExpiringFields;
     private final boolean targetHasHyperLogLog;
 
     KeyCopier(Job job, int database) {
         this.job = job;
         this.database = database;
-        reader = new KeyReader(job.source());
-        hasExpiringFields = new Inventory(job.source()).hasExpiringFields(database);
+        reader =
+                new KeyReader(
+                        job.source(), new Inventory(job.source()).mayHaveExpiringFields(database));
         var target = new Inventory(job.target());
         targetHasHyperLogLog =
                 !target.isLogKV() || !target.optional("COMMAND", "INFO", "PFCOUNT").isEmpty();
@@ -84,7 +84,7 @@ final class KeyCopier {
                 writes.add(deadline == Clocks.NEVER ? set : set.add("PXAT", deadline));
             } else {
                 writes.add(Request.of("DEL", name));
-                type.write(name, value).forEach(writes::add);
+                job.destination().write(database, name, type, value, writes);
                 expire(name, deadline, writes);
             }
         }
@@ -106,7 +106,12 @@ final class KeyCopier {
             if (type != null) {
                 copyPages(name, type, writes);
             } else if (typeName.equals(KeyReader.STREAM)) {
-                new StreamCopier(job, name, writes).run();
+                new StreamCopier(
+                                new StreamReader(job.source(), name, job.progress()),
+                                job.clocks(),
+                                name,
+                                writes)
+                        .run();
             } else {
                 throw new Refusal("the type " + typeName + " is not supported");
             }
@@ -123,15 +128,13 @@ final class KeyCopier {
     }
 
     private void copyPages(byte[] name, ValueType type, Writes writes) {
-        var pager = new Pager();
-        for (String cursor = ValueType.START; cursor != null; ) {
-            String from = cursor;
-            Page page = pager.next(count -> reader.page(type, name, from, count, pager));
-            reportLosses(name, type, page);
-            type.write(name, page).forEach(writes::add);
-            job.progress().advance(0);
-            cursor = page.next();
-        }
+        reader.forEachPage(
+                type,
+                name,
+                page -> {
+                    reportLosses(name, type, page);
+                    job.destination().write(database, name, type, page, writes);
+                });
     }
 
     private static void expire(byte[] name, long deadline, Writes writes) {
@@ -142,26 +145,16 @@ final class KeyCopier {
         }
     }
 
-    /** Reports a key, and removes the part of it that was written. */
     private void giveUp(byte[] name, Refusal refusal) {
-        job.report().add(Kind.NOT_COPIED, Subject.key(database, name), refusal.reason());
-        job.progress()
-                .repeat(
-                        () -> {
-                            Writes writes = job.writes((_, _) -> {});
-                            writes.add(Request.of("DEL", name));
-                            writes.flush();
-                        });
+        job.destination().giveUp(database, name, refusal);
     }
 
     private void reportLosses(byte[] name, ValueType type, Page page) {
-        String loss = null;
+
         if (type == ValueType.STRING && !targetHasHyperLogLog && isHyperLogLog(page)) {
-            loss = "it is a HyperLogLog; its bytes are copied, but the target has no PFCOUNT";
-        } else if (type == ValueType.HASH && hasExpiringFields && hasExpiringField(name, page)) {
-            loss = "some of its fields have deadlines; in the target, they never expire";
-        }
-        if (loss != null) {
+            String loss =
+                    "it is a HyperLogLog; its bytes are copied, but the target has no PFCOUNT";
+
             job.report().add(Kind.DEGRADED, Subject.key(database, name), loss);
         }
     }
@@ -171,16 +164,5 @@ final class KeyCopier {
         return page.cursor().equals(ValueType.START)
                 && bytes.length >= HYPERLOGLOG_HEADER_BYTES
                 && Arrays.mismatch(bytes, HYPERLOGLOG_MAGIC) == HYPERLOGLOG_MAGIC.length;
-    }
-
-    private boolean hasExpiringField(byte[] name, Page page) {
-        List<byte[]> items = page.items();
-        Request request = Request.of("HPTTL", name, "FIELDS", items.size() / 2);
-        for (int i = 0; i < items.size(); i += 2) {
-            request.add(items.get(i));
-        }
-        return !items.isEmpty()
-                && job.source().call(request).list().stream()
-                        .anyMatch(left -> left.number() != Clocks.NEVER);
     }
 }

@@ -1,8 +1,11 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.migrate.ValueType.Page;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +35,14 @@ final class KeyReader {
      * @param value the whole value, or null if it has to be read by itself
      * @param deadline as {@code PEXPIRETIME} gives it
      */
-    record Head(TypedKey key, ValueType.@Nullable Page value, Reply deadline) {}
+    record Head(TypedKey key, @Nullable Page value, Reply deadline) {}
 
     private final Deployment deployment;
     private final boolean hasExactDeadlines;
+    private final boolean readsFieldDeadlines;
 
-    KeyReader(Deployment deployment) {
+    KeyReader(Deployment deployment, boolean readsFieldDeadlines) {
+        this.readsFieldDeadlines = readsFieldDeadlines;
         this.deployment = deployment;
         hasExactDeadlines = new Inventory(deployment).isAtLeast(7);
     }
@@ -74,19 +79,47 @@ final class KeyReader {
         List<Head> heads = new ArrayList<>();
         for (TypedKey key : keys) {
             ValueType type = key.valueType();
-            ValueType.Page value =
-                    type != null && pager != null ? whole(type, replies.next()) : null;
+            Page value = type != null && pager != null ? whole(type, replies.next()) : null;
             heads.add(new Head(key, value, readDeadline(replies)));
         }
-        return heads;
+        return readsFieldDeadlines ? withFieldDeadlines(heads) : heads;
+    }
+
+    private List<Head> withFieldDeadlines(List<Head> heads) {
+        List<Request> requests =
+                heads.stream()
+                        .filter(KeyReader::hasFields)
+                        .map(
+                                head ->
+                                        FieldDeadlines.ask(
+                                                head.key().name(),
+                                                Objects.requireNonNull(head.value())))
+                        .toList();
+        Iterator<Reply> replies = deployment.run(requests, null).iterator();
+        List<Head> result = new ArrayList<>();
+        for (Head head : heads) {
+            Page value = head.value();
+            if (value != null && hasFields(head)) {
+                Reply reply = replies.next();
+                value = reply.refusal() == null ? FieldDeadlines.with(value, reply) : null;
+            }
+            result.add(new Head(head.key(), value, head.deadline()));
+        }
+        return result;
+    }
+
+    private static boolean hasFields(Head head) {
+        return head.key().valueType() == ValueType.HASH
+                && head.value() != null
+                && !head.value().items().isEmpty();
     }
 
     /** An error is left to the reader of single values, which can ask for smaller pages. */
-    private static ValueType.@Nullable Page whole(ValueType type, Reply reply) {
+    private static @Nullable Page whole(ValueType type, Reply reply) {
         if (reply.refusal() != null) {
             return null;
         }
-        ValueType.Page page = type.page(reply, ValueType.START, HEAD_COUNT);
+        Page page = type.page(reply, ValueType.START, HEAD_COUNT);
         return page.next() == null ? page : null;
     }
 
@@ -95,13 +128,14 @@ final class KeyReader {
         return readDeadline(deployment.run(askDeadline(key), null).iterator()).number();
     }
 
-    private List<Request> askDeadline(byte[] key) {
+    List<Request> askDeadline(byte[] key) {
         return hasExactDeadlines
                 ? List.of(Request.of("PEXPIRETIME", key))
                 : List.of(Request.near(key, "TIME"), Request.of("PTTL", key));
     }
 
-    private Reply readDeadline(Iterator<Reply> replies) {
+    /** Consumes the replies to {@link #askDeadline}. */
+    Reply readDeadline(Iterator<Reply> replies) {
         if (hasExactDeadlines) {
             return replies.next();
         }
@@ -111,7 +145,20 @@ final class KeyReader {
     }
 
     /** Reads a page of a value. */
-    ValueType.Page page(ValueType type, byte[] key, String cursor, int count, Pager pager) {
-        return type.page(deployment.call(type.read(key, cursor, count), pager), cursor, count);
+    Page page(ValueType type, byte[] key, String cursor, int count, Pager pager) {
+        Page page = type.page(deployment.call(type.read(key, cursor, count), pager), cursor, count);
+        return readsFieldDeadlines && type == ValueType.HASH && !page.items().isEmpty()
+                ? FieldDeadlines.with(page, deployment.call(FieldDeadlines.ask(key, page)))
+                : page;
+    }
+
+    void forEachPage(ValueType type, byte[] key, Consumer<Page> visitor) {
+        var pager = new Pager();
+        for (String cursor = ValueType.START; cursor != null; ) {
+            String from = cursor;
+            Page page = pager.next(count -> page(type, key, from, count, pager));
+            visitor.accept(page);
+            cursor = page.next();
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares one database of the source and the target. */
 final class KeyVerifier {
 
-    private static final String CONTENT = "the content differs";
+    static final String CONTENT = "the content differs";
 
     private record Pair(Head source, Head target) {}
 
@@ -21,12 +21,16 @@ final class KeyVerifier {
     private final int database;
     private final KeyReader source;
     private final KeyReader target;
+    private final boolean comparesFieldDeadlines;
 
     KeyVerifier(Job job, int database) {
         this.job = job;
         this.database = database;
-        source = new KeyReader(job.source());
-        target = new KeyReader(job.target());
+        comparesFieldDeadlines =
+                job.destination().hasFieldDeadlines
+                        && new Inventory(job.source()).mayHaveExpiringFields(database);
+        source = new KeyReader(job.source(), comparesFieldDeadlines);
+        target = new KeyReader(job.target(), comparesFieldDeadlines);
     }
 
     /** Reports the differences, and returns the number of equal keys. */
@@ -78,8 +82,12 @@ final class KeyVerifier {
     private @Nullable String difference(Head expected, Head actual) {
         byte[] name = expected.key().name();
         long deadline = actual.deadline().number();
+        boolean fieldsExpire =
+                comparesFieldDeadlines && expected.key().valueType() == ValueType.HASH;
         if (deadline == Clocks.ABSENT) {
-            return "it is missing in the target";
+            return fieldsExpire && fieldDifference(name) == null
+                    ? null
+                    : "it is missing in the target";
         }
         boolean isExact = source.hasExactDeadlines() && target.hasExactDeadlines();
         if (!job.clocks().matches(name, expected.deadline().number(), deadline, isExact)) {
@@ -88,7 +96,10 @@ final class KeyVerifier {
         ValueType type = expected.key().valueType();
         if (type == null) {
             return expected.key().type().text().equals(KeyReader.STREAM)
-                    ? StreamReader.difference(job, name)
+                    ? new StreamReader(job.target(), name, job.progress())
+                            .difference(
+                                    new StreamReader(job.source(), name, job.progress()),
+                                    job.clocks())
                     : "the type differs";
         }
         Page small = expected.value();
@@ -96,8 +107,19 @@ final class KeyVerifier {
         boolean isEqual =
                 (small != null && copy != null)
                         ? type.content(small).equals(type.content(copy))
-                        : hasEqualPages(type, name);
-        return isEqual ? null : CONTENT;
+                        : (!fieldsExpire && hasEqualPages(type, name));
+        if (isEqual) {
+            return null;
+        }
+        return fieldsExpire ? fieldDifference(name) : CONTENT;
+    }
+
+    private @Nullable String fieldDifference(byte[] name) {
+        return HashVerifier.difference(
+                job.destination(),
+                name,
+                pages -> source.forEachPage(ValueType.HASH, name, pages),
+                Clocks.TOLERANCE_MILLIS);
     }
 
     /**
@@ -165,8 +187,18 @@ final class KeyVerifier {
     private Counts counts() {
         var from = new Inventory(job.source());
         var to = new Inventory(job.target());
-        long expiring = from.expiringCount(database) + to.expiringCount(database);
+        long expiring =
+                from.expiringCount(database)
+                        + to.expiringCount(database)
+                        + from.expiringHashCount(database)
+                        + to.expiringHashCount(database);
         return new Counts(from.keyCount(), to.keyCount(), expiring);
+    }
+
+    private boolean hasOnlyDueFields(byte[] name) {
+        return comparesFieldDeadlines
+                && target.types(List.of(name)).getFirst().valueType() == ValueType.HASH
+                && fieldDifference(name) == null;
     }
 
     private long reportExtraKeys(List<byte[]> names) {
@@ -178,7 +210,9 @@ final class KeyVerifier {
         for (Head head : target.heads(missing, null)) {
             byte[] name = head.key().name();
             long deadline = head.deadline().number();
-            if (deadline != Clocks.ABSENT && !Clocks.isDue(job.target(), name, deadline)) {
+            if (deadline != Clocks.ABSENT
+                    && !Clocks.isDue(job.target(), name, deadline)
+                    && !hasOnlyDueFields(name)) {
                 job.report()
                         .add(Kind.DIFFERS, Subject.key(database, name), "it is only in the target");
             }

@@ -58,7 +58,10 @@ final class Login {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
             throw CommandFailure.usage(
-                    "the " + side + " is not a URL of the form redis[s]://[USER@]HOST[:PORT]");
+                    "the "
+                            + side
+                            + " is not a URL of the form redis[s]://[USER@]HOST[:PORT]"
+                            + (side.equals("source") ? ", nor a file" : ""));
         }
         String database = parts.group("database");
         if (database != null && !database.isEmpty()) {

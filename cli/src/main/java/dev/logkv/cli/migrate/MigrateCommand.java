@@ -1,14 +1,17 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.InterruptReporter;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.QuietArgument;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,19 +26,21 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "migrate",
-        header = "Copy all data from one Redis or LogKV server to another.",
+        header = "Copy all data from a server or an RDB file to another server.",
         sortOptions = false,
         description = {
             "Each side may be Redis, Valkey or LogKV, standalone or a cluster. Copies the keys of"
-                    + " all databases with their deadlines, and LogKV's ordinary buckets. Then"
+                    + " all databases with their deadlines, functions, and LogKV's ordinary buckets. Then"
                     + " reads both sides again and compares them.",
-            "The source must be idle: stop its writers first. It is only read. The exit code is 1"
+            "Without --follow, the source must be idle: stop its writers first. It is only read. The exit code is 1"
                     + " if anything was not copied or differs, or if the source was written to."
         },
         footer = {
             "",
             "Examples:",
             "  logkv migrate redis://127.0.0.1:6379 redis://127.0.0.1:6380",
+            "  logkv migrate dump.rdb redis://127.0.0.1:6380",
+            "  logkv migrate --follow redis://127.0.0.1:6379 redis://127.0.0.1:6380",
             "  logkv migrate rediss://reader@old redis://new --source-password-file old.txt"
         })
 public final class MigrateCommand implements Callable<Integer> {
@@ -46,10 +51,10 @@ public final class MigrateCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "SOURCE",
             description =
-                    "redis://[USER@]HOST[:PORT], or rediss:// for TLS. For a cluster, any node.")
+                    "redis://[USER@]HOST[:PORT], or rediss:// for TLS. For a cluster, any node. Or an RDB file.")
     private String source;
 
-    @Parameters(index = "1", paramLabel = "TARGET", description = "Like SOURCE.")
+    @Parameters(index = "1", paramLabel = "TARGET", description = "A URL, as for SOURCE.")
     private String target;
 
     @Option(
@@ -58,6 +63,33 @@ public final class MigrateCommand implements Callable<Integer> {
                     "First delete all keys of the target, and its buckets' entries if the source"
                             + " is LogKV. Needed to repeat an interrupted run.")
     private boolean replace;
+
+    @Option(
+            names = "--follow",
+            description =
+                    "Copy a busy Redis or Valkey as its replica, until you type 'cutover'. Then pause"
+                            + " its writes, verify the last changes, and exit.")
+    private boolean follow;
+
+    @Option(
+            names = "--cutover-file",
+            paramLabel = "FILE",
+            description = "With --follow: cut over when this file appears, and read no input.")
+    private @Nullable Path cutoverFile;
+
+    @Option(
+            names = "--pause",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "With --follow: how long the source's writes stay paused after a successful cutover. Default: 1h.")
+    private @Nullable Duration pause;
+
+    @Option(
+            names = "--no-pause",
+            description =
+                    "With --follow: do not pause the source. Stop its writers before the cutover.")
+    private boolean noPause;
 
     @Option(
             names = "--source-password-file",
@@ -122,13 +154,14 @@ public final class MigrateCommand implements Callable<Integer> {
                 new Login.Secrets(sourcePassword, sourceAuthorities, sourceCertificates, sourceKey);
         var targetFiles =
                 new Login.Secrets(targetPassword, targetAuthorities, targetCertificates, targetKey);
-        Login from = Login.of("source", source, sourceFiles, streams);
+        checkOptions();
+        Login from = isFile() ? null : Login.of("source", source, sourceFiles, streams);
         Login to = Login.of("target", target, targetFiles, streams);
         Report report;
-        try (var migration = new Migration(from, to, timeout, streams, quiet.isSet());
+        try (var migration = new Migration(to, timeout, replace, streams, quiet.isSet());
                 var interrupts = new InterruptReporter(streams, migration::state)) {
-            report = migration.report();
-            if (interrupts.run(() -> migration.run(replace)) != ExitCodes.OK) {
+            report = migration.report;
+            if (interrupts.run(() -> migration.run(() -> copy(migration, from))) != ExitCodes.OK) {
                 return ExitCodes.INTERRUPTED;
             }
         }
@@ -138,5 +171,38 @@ public final class MigrateCommand implements Callable<Integer> {
             streams.out().line(report.summary());
         }
         return report.hasProblems() ? ExitCodes.ABSENT : ExitCodes.OK;
+    }
+
+    private void checkOptions() {
+        if (!follow && (cutoverFile != null || pause != null || noPause)) {
+            throw CommandFailure.usage("--cutover-file, --pause and --no-pause need --follow");
+        }
+        if (pause != null && (noPause || pause.toSeconds() < 1)) {
+            throw CommandFailure.usage("--pause must be at least 1s, and excludes --no-pause");
+        }
+        if (follow && isFile()) {
+            throw CommandFailure.usage("--follow needs a server as the source, not a file");
+        }
+    }
+
+    /** Anything else is taken for a URL, which may contain a password and is never printed. */
+    private boolean isFile() {
+        return !source.contains("://") && (source.endsWith(".rdb") || new File(source).exists());
+    }
+
+    private void copy(Migration migration, @Nullable Login from) throws IOException {
+        if (from == null) {
+            FileCopy.run(migration, Path.of(source));
+        } else if (follow) {
+            var request = new CutoverRequest(cutoverFile, context.streams());
+            new Follower(
+                            migration,
+                            from,
+                            request,
+                            noPause ? null : Objects.requireNonNullElse(pause, Duration.ofHours(1)))
+                    .run();
+        } else {
+            new ScanCopy(migration, from).run();
+        }
     }
 }

@@ -43,6 +43,8 @@ final class Node implements AutoCloseable {
     private final Socket socket = new Socket();
     private final MeteredInput input;
     private final Wire wire;
+    private final InputStream unmetered;
+    private @Nullable RespInput raw;
     private int database;
     private @Nullable Outage failedSend;
 
@@ -58,7 +60,8 @@ final class Node implements AutoCloseable {
             socket.setSoTimeout(millis);
             socket.setTcpNoDelay(true);
             Socket secured = login.tls == null ? socket : login.tls.secure(socket, endpoint);
-            input = new MeteredInput(secured.getInputStream());
+            unmetered = secured.getInputStream();
+            input = new MeteredInput(unmetered);
             wire = new Wire(secured, new RedisInputStream(input, INPUT_BUFFER_BYTES));
             authenticate();
         } catch (IOException e) {
@@ -75,7 +78,7 @@ final class Node implements AutoCloseable {
         if (login.user == null && login.password == null) {
             return;
         }
-        Request request = Request.near(new byte[0], "AUTH");
+        Request request = Request.keyless("AUTH");
         if (login.user != null) {
             request.add(login.user);
         }
@@ -93,7 +96,7 @@ final class Node implements AutoCloseable {
     /** Makes later commands use a database. */
     void select(int index) {
         if (index != database) {
-            send(List.of(Request.near(new byte[0], "SELECT", index)));
+            send(List.of(Request.keyless("SELECT", index)));
             receive(1, Pager.ELEMENT_BYTES_MAX).getFirst().check();
             database = index;
         }
@@ -126,11 +129,10 @@ final class Node implements AutoCloseable {
             try {
                 replies.add(new Reply(wire.getUnflushedObject()));
             } catch (JedisDataException e) {
-                String error = String.valueOf(e.getMessage());
-                if (!TEMPORARY.matcher(error).lookingAt()) {
-                    replies.add(new Reply(classify(error)));
-                } else if (outage == null) {
-                    outage = new Outage(name + " replies: " + error, e);
+                try {
+                    replies.add(new Reply(refusal(String.valueOf(e.getMessage()))));
+                } catch (Outage temporary) {
+                    outage = Objects.requireNonNullElse(outage, temporary);
                 }
             } catch (JedisConnectionException e) {
                 throw broken(e);
@@ -150,8 +152,27 @@ final class Node implements AutoCloseable {
         return input.count;
     }
 
-    private Refusal classify(String error) {
+    /** Returns the input itself, to be used instead of {@link #receive} for a whole pipeline. */
+    RespInput raw() {
+        if (raw == null) {
+            raw = new RespInput(unmetered::read);
+        }
+        return raw;
+    }
+
+    void setTimeout(Duration timeout) throws IOException {
+        socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+    }
+
+    /** Returns an error reply that concerns one command, and throws for any other. */
+    Refusal refusal(String error) {
         String message = name + " replies: " + error;
+        // At its memory limit, Redis refuses to queue even the reads of a transaction.
+        boolean isSourceFull =
+                login.side.equals("source") && error.startsWith("OOM command not allowed");
+        if (isSourceFull || TEMPORARY.matcher(error).lookingAt()) {
+            throw new Outage(message, null);
+        }
         if (error.startsWith("NOAUTH")) {
             throw CommandFailure.unusable(
                     name + " needs a password; use " + login.passwordSources());
@@ -162,7 +183,7 @@ final class Node implements AutoCloseable {
         return new Refusal(message, error.startsWith("OOM"));
     }
 
-    private Outage broken(JedisConnectionException e) {
+    Outage broken(Exception e) {
         String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
         return new Outage("the connection to " + name + " failed: " + cause, e);
     }

@@ -8,6 +8,7 @@ import dev.logkv.cli.console.Streams;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows a bar on a terminal, or else a line every few seconds. It also notices Ctrl-C, and retries
@@ -24,20 +25,21 @@ final class Progress implements AutoCloseable {
     private final boolean isQuiet;
     private final boolean printsLines;
     private final Duration timeout;
-    private final LongSupplier readBytes;
+
     private final Pace pace = Pace.REAL;
     private ProgressBar bar = ProgressBar.none();
+    private LongSupplier readBytes = () -> 0;
+    private @Nullable Supplier<String> status;
     private String label = "";
     private long total;
     private long done;
     private long startBytes;
     private long lineNanos;
 
-    Progress(Streams streams, boolean isQuiet, Duration timeout, LongSupplier readBytes) {
+    Progress(Streams streams, boolean isQuiet, Duration timeout) {
         this.streams = streams;
         this.isQuiet = isQuiet;
         this.timeout = timeout;
-        this.readBytes = readBytes;
         printsLines = !isQuiet && !streams.isWatched();
     }
 
@@ -51,10 +53,24 @@ final class Progress implements AutoCloseable {
         if (!isQuiet) {
             bar = ProgressBar.on(streams, phase, keys, count -> Humanize.count(count) + " keys");
         }
+        status = null;
         label = phase;
         total = keys;
         done = 0;
         startBytes = readBytes.getAsLong();
+        lineNanos = pace.nanos();
+    }
+
+    /** Sets the counter of the bytes that later phases read. */
+    void measure(LongSupplier bytes) {
+        readBytes = bytes;
+    }
+
+    /** Starts a phase that has no end to measure, and prints a line every few seconds. */
+    void describe(Supplier<String> line) {
+        bar.close();
+        bar = ProgressBar.none();
+        status = line;
         lineNanos = pace.nanos();
     }
 
@@ -67,7 +83,10 @@ final class Progress implements AutoCloseable {
         streams.checkInterrupted();
         done += keys;
         bar.update(done);
-        if (printsLines && pace.hasPassed(LINE_INTERVAL, lineNanos)) {
+        if (status != null && pace.hasPassed(LINE_INTERVAL, lineNanos)) {
+            lineNanos = pace.nanos();
+            say(status.get());
+        } else if (status == null && printsLines && pace.hasPassed(LINE_INTERVAL, lineNanos)) {
             lineNanos = pace.nanos();
             String whole = total < done ? "" : " of " + Humanize.count(total);
             String read = Humanize.bytes(readBytes.getAsLong() - startBytes);

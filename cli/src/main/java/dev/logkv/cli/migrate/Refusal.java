@@ -21,6 +21,11 @@ final class Refusal extends RuntimeException {
         return isAboutSize;
     }
 
+    /** Returns whether the server lacks the command. */
+    boolean isUnknownCommand() {
+        return reason().contains("unknown command") || reason().contains("unknown subcommand");
+    }
+
     String reason() {
         return String.valueOf(getMessage());
     }

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -43,6 +45,13 @@ final class Report {
             @Nullable String key,
             String reason) {}
 
+    /**
+     * What happened after the snapshot of {@code --follow}.
+     *
+     * @param lengthCheckedKeys the large keys that the last round has compared only by length
+     */
+    record Following(long commands, long recopiedKeys, long lengthCheckedKeys, long cutoverNanos) {}
+
     private record Mark(Kind kind, UUID subject) {}
 
     private final Progress progress;
@@ -55,6 +64,7 @@ final class Report {
     long copiedEntries;
     long verifiedEntries;
     long clockShiftMillis;
+    @Nullable Following following;
 
     Report(Progress progress) {
         this.progress = progress;
@@ -75,6 +85,21 @@ final class Report {
                             show(subject.bucket()),
                             show(subject.key()),
                             reason));
+        }
+    }
+
+    /** Reports the source's write commands, if it has run any. */
+    void addWrites(Map<String, Long> writes) {
+        if (!writes.isEmpty()) {
+            String calls =
+                    writes.entrySet().stream()
+                            .map(call -> Humanize.count(call.getValue()) + " " + call.getKey())
+                            .collect(Collectors.joining(", "));
+            add(
+                    Kind.NOT_IDLE,
+                    Subject.SOURCE,
+                    "it ran write commands meanwhile (%s); stop its writers, and repeat the command with --replace"
+                            .formatted(calls));
         }
     }
 
@@ -102,11 +127,26 @@ final class Report {
     }
 
     String summary() {
-        return "copied %s and verified %s in %s; %s"
+        return "copied %s and verified %s in %s; %s%s"
                 .formatted(
                         amount(copiedKeys, copiedEntries),
                         amount(verifiedKeys, verifiedEntries),
                         Humanize.time(System.nanoTime() - startNanos),
+                        following == null
+                                ? ""
+                                : "followed %s; the cutover took %s%s; "
+                                        .formatted(
+                                                count(following.commands(), "write", "writes"),
+                                                Humanize.time(following.cutoverNanos()),
+                                                following.lengthCheckedKeys() == 0
+                                                        ? ""
+                                                        : " and checked "
+                                                                + count(
+                                                                        following
+                                                                                .lengthCheckedKeys(),
+                                                                        "large key",
+                                                                        "large keys")
+                                                                + " by length"),
                         hasProblems()
                                 ? "the target is not a complete copy: "
                                         + count(problemCount, "problem", "problems")
@@ -135,6 +175,12 @@ final class Report {
             json.writeNumberProperty("copiedBucketEntries", copiedEntries);
             json.writeNumberProperty("verifiedBucketEntries", verifiedEntries);
             json.writeNumberProperty("clockShiftMillis", clockShiftMillis);
+            if (following != null) {
+                json.writeNumberProperty("followedWrites", following.commands());
+                json.writeNumberProperty("recopiedKeys", following.recopiedKeys());
+                json.writeNumberProperty("lengthCheckedKeys", following.lengthCheckedKeys());
+                json.writeNumberProperty("cutoverMillis", following.cutoverNanos() / 1_000_000);
+            }
             json.writeNumberProperty("problemCount", problemCount);
             json.writeArrayPropertyStart("problems");
             listed.forEach(problem -> write(json, problem));

@@ -30,6 +30,11 @@ final class Request {
         return new Request(key).add(words);
     }
 
+    /** Returns a command without a key. */
+    static Request keyless(Object... words) {
+        return near(new byte[0], words);
+    }
+
     /** Appends byte arrays as they are, and other objects as text. */
     Request add(Object... arguments) {
         for (Object argument : arguments) {

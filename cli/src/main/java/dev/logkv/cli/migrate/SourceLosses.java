@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects that a Redis source may have lost keys. The verification cannot: if a key disappears
- * before it is copied, both sides agree. LogKV loses no keys in a restart.
+ * Detects that a server may have lost keys. The verification cannot: if a key disappears before it
+ * is copied, both sides agree. LogKV loses no keys in a restart.
  */
 final class SourceLosses {
 

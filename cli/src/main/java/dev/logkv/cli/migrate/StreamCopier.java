@@ -2,10 +2,10 @@ package dev.logkv.cli.migrate;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.cli.migrate.StreamReader.Entry;
-import dev.logkv.cli.migrate.StreamReader.EntryId;
-import dev.logkv.cli.migrate.StreamReader.Group;
-import dev.logkv.cli.migrate.StreamReader.Pending;
+import dev.logkv.cli.migrate.StreamView.Entry;
+import dev.logkv.cli.migrate.StreamView.Group;
+import dev.logkv.cli.migrate.StreamView.Pending;
+import dev.logkv.server.rdb.EntryId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +28,10 @@ final class StreamCopier {
     /** How many placeholders one command trims, to stay within the target's limit for a write. */
     private static final int TRIM_COUNT = 1000;
 
-    private final Job job;
+    private final Clocks clocks;
     private final byte[] key;
     private final Writes writes;
-    private final StreamReader source;
+    private final StreamView source;
     private final List<Group> groups;
     private long entryCount;
 
@@ -40,11 +40,11 @@ final class StreamCopier {
 
     private long innerCount;
 
-    StreamCopier(Job job, byte[] key, Writes writes) {
-        this.job = job;
+    StreamCopier(StreamView source, Clocks clocks, byte[] key, Writes writes) {
+        this.clocks = clocks;
         this.key = key;
         this.writes = writes;
-        source = new StreamReader(job.source(), key, job.progress());
+        this.source = source;
         groups = source.groups();
     }
 
@@ -56,20 +56,27 @@ final class StreamCopier {
         merge(this::addEntry, this::addPlaceholder);
         groups.forEach(this::copyGroup);
         removePlaceholders();
-        Request setId =
-                Request.of("XSETID", key, requireNonNull(counters.get(StreamReader.LAST_ID)));
-        String added = counters.get(StreamReader.ENTRIES_ADDED);
-        String deleted = counters.get(StreamReader.MAX_DELETED_ID);
+        Request setId = Request.of("XSETID", key, requireNonNull(counters.get(StreamView.LAST_ID)));
+        String added = counters.get(StreamView.ENTRIES_ADDED);
+        String deleted = counters.get(StreamView.MAX_DELETED_ID);
         if (added != null && deleted != null) {
             setId.add("ENTRIESADDED", added, "MAXDELETEDID", deleted);
         }
         writes.add(setId);
         // Last, because a server may limit it to the number of entries that were added.
-        for (Group group : groups) {
-            Long read = group.entriesRead();
-            if (read != null) {
-                group("SETID", group.name().array(), group.lastDelivered(), "ENTRIESREAD", read);
-            }
+        groups.forEach(this::setPosition);
+    }
+
+    /** Sets the positions of existing groups, and adds their missing consumers. */
+    void adjustGroups() {
+        groups.forEach(this::setPosition);
+        groups.forEach(this::createConsumers);
+    }
+
+    private void setPosition(Group group) {
+        Long read = group.entriesRead();
+        if (read != null) {
+            group("SETID", group.name().array(), group.lastDelivered(), "ENTRIESREAD", read);
         }
     }
 
@@ -130,16 +137,22 @@ final class StreamCopier {
         }
     }
 
+    private void createConsumers(Group group) {
+        source.consumers(group)
+                .forEach(
+                        consumer ->
+                                group("CREATECONSUMER", group.name().array(), consumer.array()));
+    }
+
     private void copyGroup(Group group) {
         byte[] name = group.name().array();
         group("CREATE", name, group.lastDelivered());
-        source.consumers(group)
-                .forEach(consumer -> group("CREATECONSUMER", name, consumer.array()));
+        createConsumers(group);
         Paged<Pending> all = source.pending(group, new Pager());
         for (Pending pending = all.next(); pending != null; pending = all.next()) {
             writes.add(
                     Request.of("XCLAIM", key, name, pending.consumer().array(), 0, pending.id())
-                            .add("TIME", job.clocks().translate(key, pending.time()))
+                            .add("TIME", clocks.translate(key, pending.time()))
                             .add("RETRYCOUNT", pending.deliveries(), "FORCE", "JUSTID"));
         }
     }

@@ -32,8 +32,21 @@ enum ValueType {
      *
      * @param items one range of a string, elements, or members that alternate with their values
      * @param next the cursor of the next page, or null
+     * @param deadlines those of a hash's fields, or empty if they were not read
      */
-    record Page(String cursor, List<byte[]> items, @Nullable String next) {}
+    record Page(String cursor, List<byte[]> items, @Nullable String next, List<Long> deadlines) {
+        Page(String cursor, List<byte[]> items, @Nullable String next) {
+            this(cursor, items, next, List.of());
+        }
+
+        long deadline(int field) {
+            return deadlines.isEmpty() ? Clocks.NEVER : deadlines.get(field);
+        }
+
+        boolean hasDeadlines() {
+            return deadlines.stream().anyMatch(deadline -> deadline != Clocks.NEVER);
+        }
+    }
 
     private final String read;
     private final String write;
@@ -84,12 +97,31 @@ enum ValueType {
             String next = reply.at(0).text();
             return new Page(cursor, reply.at(1).strings(), next.equals(START) ? null : next);
         }
-        List<byte[]> items = this == STRING ? List.of(reply.bytes()) : reply.strings();
-        int size = this == STRING ? items.getFirst().length : items.size();
+        List<byte[]> items = items(reply);
+        int size = extent(items);
         return new Page(
                 cursor,
                 items,
                 size < span(count) ? null : Long.toString(Long.parseLong(cursor) + size));
+    }
+
+    /** Returns the command that reads the range of a page of a string or a list. */
+    Request readRange(byte[] key, Page page) {
+        return Request.of(
+                read,
+                key,
+                page.cursor(),
+                Long.parseLong(page.cursor()) + Math.max(0, extent(page.items()) - 1));
+    }
+
+    /** Reads a range of a string or a list. */
+    List<byte[]> items(Reply range) {
+        return this == STRING ? List.of(range.bytes()) : range.strings();
+    }
+
+    /** Returns by how much some items advance an index. */
+    int extent(List<byte[]> items) {
+        return this == STRING ? items.getFirst().length : items.size();
     }
 
     private int span(int count) {
@@ -153,7 +185,9 @@ enum ValueType {
         }
         Map<ByteBuffer, Object> members = new HashMap<>();
         for (int i = 0; i < items.size(); i += width) {
-            members.put(ByteBuffer.wrap(items.get(i)), value(items.get(i + width - 1)));
+            members.put(
+                    ByteBuffer.wrap(items.get(i)),
+                    List.of(value(items.get(i + width - 1)), page.deadline(i / width)));
         }
         return members;
     }

@@ -41,6 +41,8 @@ final class BinaryFiles {
     private static final int NEAR_BYTES = 256;
 
     private static final String UNPACK = "; unpack it first";
+    private static final String MIGRATE =
+            "; load it into a server with 'logkv migrate FILE redis://HOST:PORT'";
     private static final String EXPORT = "; export it as CSV or JSON lines";
 
     private static final List<Signature> SIGNATURES =
@@ -69,7 +71,8 @@ final class BinaryFiles {
                     text(4, "Standard Jet DB", "an Access database" + EXPORT),
                     text(4, "Standard ACE DB", "an Access database" + EXPORT),
                     text(0, "PGDMP", "a PostgreSQL archive" + EXPORT),
-                    text(0, "REDIS0", "a Redis snapshot" + EXPORT),
+                    text(0, "REDIS0", "a Redis snapshot" + MIGRATE),
+                    text(0, "VALKEY0", "a Valkey snapshot" + MIGRATE),
                     hex(16, "edda0ced", "a bbolt database" + EXPORT),
                     hex(16, "dec0efbe", "an LMDB database; import the output of mdb_dump"),
                     text(0, "%PDF-", "a PDF document"),

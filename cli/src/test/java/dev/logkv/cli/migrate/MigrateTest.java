@@ -40,6 +40,40 @@ class MigrateTest {
     }
 
     @Test
+    void migrate_sourceWithoutInfoKeyspace_findsAllDatabases() throws IOException {
+        Server source = servers.logkv().run("SET a 1", "SELECT 15", "HSETEX b EX 999 FIELDS 1 f v");
+        Server target = servers.logkv();
+        Proxy proxy = servers.keep(new Proxy(source.port, "", () -> {}, false));
+        proxy.hide("keyspace");
+
+        Cli.Result result = Servers.migrate(new Server(proxy.port()), target);
+
+        assertThat(result.out()).as(result.err()).startsWith("copied 2 keys and verified 2 keys");
+        assertThat(target.run("SELECT 15").text("HPERSIST b FIELDS 1 f")).isEqualTo("[1]");
+    }
+
+    @Test
+    void migrate_fieldDeadlinesAndFunctions_areCopiedAndVerified() throws IOException {
+        Server source = servers.logkvWithScripts().run("KV.PUT last k v");
+        Server target = servers.logkvWithScripts();
+        source.call("FUNCTION", "LOAD", Samples.library("one"));
+        source.run("HSET small f1 v f2 v", "HSET big" + Samples.repeat(i -> " f" + i + " v"));
+        source.run(
+                "HEXPIRE small 999 FIELDS 1 f1", "HEXPIRE big 999 FIELDS 1 f2", "COPY big changed");
+        Runnable change = () -> target.run("HPERSIST changed FIELDS 1 f2");
+
+        Cli.Result result = Servers.migrate(source, servers.intercept(target, "KV.PUT", change));
+
+        assertThat(result.err()).contains("'changed' of database 0: a field's deadline differs");
+        assertThat(result.out()).endsWith(": 1 problem\n");
+        for (String read :
+                List.of("HPEXPIRETIME small FIELDS 2 f1 f2", "HPEXPIRETIME big FIELDS 2 f1 f2")) {
+            assertThat(target.text(read)).isEqualTo(source.text(read));
+        }
+        assertThat(target.text("FCALL one 0")).isEqualTo("1");
+    }
+
+    @Test
     void migrate_streams_keepsCountersGroupsAndPendingEntries() {
         Server source = servers.logkv();
         Server target = servers.logkv();

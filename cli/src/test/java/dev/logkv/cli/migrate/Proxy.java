@@ -17,6 +17,7 @@ final class Proxy implements AutoCloseable {
     private final String text;
     private final Runnable action;
     private final boolean hangsUp;
+    private volatile String hidden = "";
 
     /**
      * Starts listening.
@@ -30,6 +31,11 @@ final class Proxy implements AutoCloseable {
         this.action = action;
         this.hangsUp = hangsUp;
         Thread.ofPlatform().daemon().start(this::accept);
+    }
+
+    /** Replaces a word with blanks in everything that passes from now on. */
+    void hide(String word) {
+        hidden = word;
     }
 
     int port() {
@@ -58,11 +64,11 @@ final class Proxy implements AutoCloseable {
         return true;
     }
 
-    private static void relay(Socket from, Socket to, Predicate<String> passes) {
+    private void relay(Socket from, Socket to, Predicate<String> passes) {
         Thread.ofPlatform().daemon().start(() -> copy(from, to, passes));
     }
 
-    private static void copy(Socket from, Socket to, Predicate<String> passes) {
+    private void copy(Socket from, Socket to, Predicate<String> passes) {
         byte[] buffer = new byte[64 << 10];
         try (from;
                 to) {
@@ -70,7 +76,12 @@ final class Proxy implements AutoCloseable {
             int count;
             while ((count = from.getInputStream().read(buffer)) > 0
                     && passes.test(new String(buffer, 0, count, StandardCharsets.ISO_8859_1))) {
-                to.getOutputStream().write(buffer, 0, count);
+                String chunk = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
+                String shown =
+                        hidden.isEmpty()
+                                ? chunk
+                                : chunk.replace(hidden, " ".repeat(hidden.length()));
+                to.getOutputStream().write(shown.getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException _) {
             // The other direction has closed both sockets.

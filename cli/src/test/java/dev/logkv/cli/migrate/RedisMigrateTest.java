@@ -88,7 +88,7 @@ class RedisMigrateTest {
                 Servers.migrate(servers.logkv().run("KV.PUT b k v"), cluster, "--replace");
 
         assertThat(List.of(toLogkv, toCluster, buckets)).map(Cli.Result::exitCode).containsOnly(1);
-        assertThat(toLogkv.err()).contains("the function library 'lib'", "'hll' of database 0");
+        assertThat(toLogkv.err()).contains("the function library 'lib'").doesNotContain("hll");
         assertThat(toCluster.err())
                 .contains("not copied: database 2: 1 key;")
                 .doesNotContain("hll");
@@ -96,14 +96,32 @@ class RedisMigrateTest {
     }
 
     @Test
-    void migrate_aHashWithExpiringFields_namesTheLoss() throws Exception {
+    void migrate_aHashWithExpiringFields_keepsTheirDeadlines() throws Exception {
         Server source = servers.redis(temp).run("HSET expiring a 1 b 2", "HSET plain a 1");
         assumeTrue(source.text("HEXPIRE expiring 600 FIELDS 1 b").equals("[1]"), "needs Redis 7.4");
 
-        Cli.Result result = Servers.migrate(source, servers.logkv());
+        Server target = servers.logkv();
 
-        assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("with a loss: key 'expiring'").doesNotContain("plain");
+        Servers.assertMigrates(source, target);
+
+        String read = "HPEXPIRETIME expiring FIELDS 2 a b";
+        assertThat(target.text(read)).isEqualTo(source.text(read));
+    }
+
+    @Test
+    void migrate_aReleasedEntry_canBeClaimedAtOnce() throws Exception {
+        Server source =
+                servers.redis(temp)
+                        .run(
+                                "XADD s 1-1 a b",
+                                "XGROUP CREATE s g 0",
+                                "XREADGROUP GROUP g c STREAMS s >");
+        assumeTrue(source.text("XNACK s g FAIL IDS 1 1-1").equals("1"), "needs Redis 8.8");
+        Server target = servers.logkv();
+
+        Servers.assertMigrates(source, target);
+
+        assertThat(target.text("XAUTOCLAIM s g d 3600000 0 JUSTID")).contains("[1-1]");
     }
 
     @Test

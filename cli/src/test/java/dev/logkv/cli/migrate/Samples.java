@@ -46,6 +46,12 @@ final class Samples {
                 "bigset", "bigzset");
     }
 
+    /** Returns the code of a library with one function of the same name, which returns 1. */
+    static String library(String name) {
+        return "#!lua name=%s\nredis.register_function('%<s', function() return 1 end)"
+                .formatted(name);
+    }
+
     static String repeat(IntFunction<String> part) {
         return IntStream.range(0, LARGE).mapToObj(part).collect(Collectors.joining());
     }
@@ -100,12 +106,14 @@ final class Samples {
     /** Returns everything but times and the server's internal sizes. */
     private static List<Object> dumpStream(Server server, String key) {
         Map<Object, Object> info = Server.pairs(server.call("XINFO", "STREAM", key));
-        info.keySet().removeIf(name -> name.toString().matches("radix-.*|recorded-.*"));
+        info.keySet()
+                .removeIf(
+                        name -> name.toString().matches("radix-.*|recorded-.*|idmp-.*|[pi]ids-.*"));
         List<Object> dump = new ArrayList<>(List.of(info, server.call("PEXPIRETIME", key)));
         dump.add(server.call("XRANGE", key, "-", "+"));
         for (Object group : (List<?>) server.call("XINFO", "GROUPS", key)) {
             Object name = Server.pairs(group).get("name");
-            dump.add(group);
+            dump.add(((List<?>) group).subList(0, 10)); // versions compute the lag differently
             for (Object consumer : (List<?>) server.call("XINFO", "CONSUMERS", key, name)) {
                 dump.add(((List<?>) consumer).subList(0, 4));
             }

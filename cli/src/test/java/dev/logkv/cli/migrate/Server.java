@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
@@ -20,14 +22,26 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class Server implements AutoCloseable {
 
     final int port;
-    private final Map<Integer, Connection> connections = new HashMap<>();
+    private final Map<Integer, Connection> connections = new ConcurrentHashMap<>();
+    private String login = "";
 
     Server(int port) {
         this.port = port;
     }
 
     String url() {
-        return "redis://127.0.0.1:" + port;
+        return "redis://" + login + "127.0.0.1:" + port;
+    }
+
+    /** Returns the same server with a user in its URL. */
+    Server as(String user) {
+        var server = new Server(port);
+        server.login = user + "@";
+        return server;
+    }
+
+    List<String> keys() {
+        return ((List<?>) call("KEYS", "*")).stream().map(String.class::cast).toList();
     }
 
     /** Runs commands whose words are separated by spaces, and expects no error. */
@@ -63,13 +77,14 @@ final class Server implements AutoCloseable {
         } catch (JedisDataException e) {
             return "-" + e.getMessage();
         } catch (JedisConnectionException e) {
-            connections.remove(nodePort).close();
+            Optional.ofNullable(connections.remove(nodePort)).ifPresent(Connection::close);
             throw e;
         }
     }
 
     private static Connection connect(int port) {
         var connection = new Connection("127.0.0.1", port);
+        connection.connect(); // which resets the timeout
         connection.setSoTimeout(60_000);
         return connection;
     }

@@ -49,21 +49,34 @@ final class Servers implements AfterEachCallback {
         return keep(new Server(server.address().getPort()));
     }
 
+    Server logkvWithScripts() {
+        return logkv(ServerOptions.builder().scripts(true));
+    }
+
+    /** Starts a LogKV server in a child JVM. */
+    Server logkvProcess(Path directory, List<String> flags) throws Exception {
+        List<String> options = List.of("-Xmx512m", "--sun-misc-unsafe-memory-access=allow");
+        int port = Ports.free();
+        List<String> command =
+                ChildJvm.command(System.getProperty("java.class.path"), Main.class, options);
+        command.addAll(
+                List.of("serve", directory.resolve("node" + port).toString(), "--port=" + port));
+        command.addAll(flags);
+        return start(command, port);
+    }
+
     /** Starts the nodes of a LogKV cluster in child JVMs. */
-    List<Server> logkvCluster(Path directory, int nodeCount, int shards) throws Exception {
-        List<String> options = List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow");
+    List<Server> logkvCluster(Path directory, int nodeCount, int shards, String... more)
+            throws Exception {
         List<Server> nodes = new ArrayList<>();
         while (nodes.size() < nodeCount) {
-            int port = Ports.free();
-            List<String> command =
-                    ChildJvm.command(System.getProperty("java.class.path"), Main.class, options);
-            command.addAll(List.of("serve", directory.resolve("node" + port).toString()));
-            command.addAll(List.of("--port=" + port, "--raft-port=" + Ports.free()));
-            command.addAll(
+            List<String> flags = new ArrayList<>(List.of(more));
+            flags.add("--raft-port=" + Ports.free());
+            flags.addAll(
                     nodes.isEmpty()
                             ? List.of("--cluster-init", "--shards=" + shards)
                             : List.of("--join=127.0.0.1:" + nodes.getFirst().port));
-            nodes.add(start(command, port));
+            nodes.add(logkvProcess(directory, flags));
             await(() -> nodes.getLast().text("CLUSTER INFO").contains("cluster_state:ok"));
         }
         return nodes;
@@ -136,7 +149,7 @@ final class Servers implements AfterEachCallback {
         }
     }
 
-    private <T extends AutoCloseable> T keep(T resource) {
+    <T extends AutoCloseable> T keep(T resource) {
         started.push(resource);
         return resource;
     }

@@ -1,0 +1,118 @@
+package dev.logkv.cli.migrate;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that have changed since they were last verified, as a queue. The latest are in memory,
+ * where repetitions are dropped, and the others on disk.
+ *
+ * <p>It also knows the <i>trusted</i> keys: large collections that were found equal, and have since
+ * been changed only by single-key commands that the target has acknowledged.
+ */
+final class ChangedKeys implements AutoCloseable {
+    private static final int BATCH_KEYS_MAX = 500;
+
+    private final long heapBytesMax;
+    private final Set<KeyName> latest = new LinkedHashSet<>();
+    private final Spool spool = new Spool();
+    private final DataInputStream spooled = new DataInputStream(new BufferedInputStream(spool));
+
+    /** The command that returns the length of each trusted key. */
+    private final Map<KeyName, Request> trusted = new HashMap<>();
+
+    private long latestBytes;
+    private long trustedBytes;
+    private long spooledCount;
+
+    /** Creates an empty queue, with a limit each for the latest and for the trusted keys. */
+    ChangedKeys(long heapBytesMax) {
+        this.heapBytesMax = heapBytesMax;
+    }
+
+    long count() {
+        return spooledCount + latest.size();
+    }
+
+    void add(KeyName key) {
+        if (latest.add(key)) {
+            latestBytes += key.heapBytes();
+            if (latestBytes > heapBytesMax) {
+                spill();
+            }
+        }
+    }
+
+    /** Removes and visits the present keys in batches. The visitor may add keys, which remain. */
+    void drain(Consumer<List<KeyName>> visitor) {
+        spill();
+        for (long left = spooledCount; left > 0; ) {
+            List<KeyName> batch = new ArrayList<>();
+            for (long bytes = 0;
+                    left > 0 && batch.size() < BATCH_KEYS_MAX && bytes < Deployment.DUPLEX_BYTES;
+                    left--) {
+                batch.add(next());
+                bytes += batch.getLast().heapBytes();
+            }
+            visitor.accept(batch);
+        }
+    }
+
+    void trust(KeyName key, Request length) {
+        if (trustedBytes < heapBytesMax && trusted.put(key, length) == null) {
+            trustedBytes += key.heapBytes();
+        }
+    }
+
+    /** Returns the command that reads a key's length if the key is trusted, or else null. */
+    @Nullable Request trustedLength(KeyName key) {
+        return trusted.get(key);
+    }
+
+    void distrust(KeyName key) {
+        if (trusted.remove(key) != null) {
+            trustedBytes -= key.heapBytes();
+        }
+    }
+
+    /** Queues all trusted keys for a complete comparison. */
+    void distrustAll() {
+        trusted.keySet().forEach(this::add);
+        trusted.clear();
+        trustedBytes = 0;
+    }
+
+    private void spill() {
+        ByteBuffer records = ByteBuffer.allocate(Math.toIntExact(latestBytes));
+        latest.forEach(
+                key -> records.putInt(key.database()).putInt(key.name().length).put(key.name()));
+        spool.append(records.flip());
+        spooledCount += latest.size();
+        latest.clear();
+        latestBytes = 0;
+    }
+
+    private KeyName next() {
+        try {
+            spooledCount--;
+            return new KeyName(spooled.readInt(), spooled.readNBytes(spooled.readInt()));
+        } catch (IOException e) {
+            throw Spool.failure(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        spool.close();
+    }
+}

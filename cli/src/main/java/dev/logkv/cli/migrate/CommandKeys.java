@@ -1,0 +1,59 @@
+package dev.logkv.cli.migrate;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds a command's keys by asking the source, so that unknown commands and modules work too. */
+final class CommandKeys {
+    /**
+     * The indexes of a command's keys.
+     *
+     * @param first 0 if they depend on the arguments
+     * @param last counted from the end if it is negative
+     */
+    private record Positions(long first, long last, long step) {}
+
+    private final Deployment source;
+    private final Progress progress;
+
+    /** {@code XGROUP} is frequent, and only its subcommands are described. */
+    private final Map<String, Positions> known =
+            new HashMap<>(Map.of("XGROUP", new Positions(2, 2, 1)));
+
+    CommandKeys(Deployment source, Progress progress) {
+        this.source = source;
+        this.progress = progress;
+    }
+
+    /** Returns the keys that a command reads or writes. */
+    List<byte[]> of(Replicated command) {
+        Positions positions = known.computeIfAbsent(command.name(), this::describe);
+        if (positions.first() == 0) {
+            command.word(command.wordCount() - 1);
+            Reply keys = ask(Request.keyless("COMMAND", "GETKEYS").add(command.words().toArray()));
+            return keys.refusal() == null ? keys.strings() : List.of();
+        }
+        List<byte[]> keys = new ArrayList<>();
+        long last = positions.last() + (positions.last() < 0 ? command.wordCount() : 0);
+        for (long i = positions.first(); i <= last; i += positions.step()) {
+            keys.add(command.word(i));
+        }
+        return keys;
+    }
+
+    private Positions describe(String name) {
+        Reply row = ask(Request.keyless("COMMAND", "INFO", name)).at(0);
+        return row.isNull()
+                        || row.at(2).list().stream()
+                                .anyMatch(flag -> flag.text().equals("movablekeys"))
+                ? new Positions(0, 0, 0)
+                : new Positions(
+                        row.at(3).number(), row.at(4).number(), Math.max(1, row.at(5).number()));
+    }
+
+    private Reply ask(Request request) {
+        return progress.retry(() -> source.call(request));
+    }
+}

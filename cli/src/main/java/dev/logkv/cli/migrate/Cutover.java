@@ -1,0 +1,197 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends following: pauses the source's writes, and verifies what has changed since the last round.
+ * The writes stay paused only if the target is complete.
+ */
+final class Cutover {
+    /** The pause begins after a round this short, since the next one has even less to do. */
+    private static final Duration SHORT_ROUND = Duration.ofMillis(300);
+
+    /** It also begins after this many rounds that were not the shortest, if the last would fit. */
+    private static final int FUTILE_ROUNDS_MAX = 3;
+
+    /** A round fits into the first pause if that is this many times as long. */
+    private static final int PAUSE_MARGIN = 6;
+
+    /** How often the source is paused, if writes pass because the pause ends too early. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private final Deployment source;
+    private final Destination target;
+    private final @Nullable Duration pause;
+    private final Duration timeout;
+
+    /**
+     * Checks that the source can pause.
+     *
+     * @param pause how long writes stay paused afterwards; null if the user stops the writers
+     */
+    Cutover(Deployment source, Destination target, @Nullable Duration pause, Duration timeout) {
+        this.source = source;
+        this.target = target;
+        this.pause = pause;
+        this.timeout = timeout;
+
+        Refusal refusal = pause == null ? null : source.call(pauseFor(Duration.ZERO)).refusal();
+        if (refusal != null) {
+            throw CommandFailure.unusable(
+                    "the cutover needs CLIENT PAUSE WRITE, but "
+                            + refusal.reason()
+                            + "; with --no-pause, you stop the writers instead");
+        }
+    }
+
+    void run(Reconciler reconciler, Replayer replayer) {
+        for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+            converge(reconciler);
+            long startNanos = Pace.REAL.nanos();
+            boolean wasIdle =
+                    pause == null || target.report.hasProblems()
+                            ? verifyUnpaused(reconciler, replayer)
+                            : verifyPaused(reconciler, replayer, pause);
+            target.report.following =
+                    new Report.Following(
+                            replayer.changeCount(true),
+                            reconciler.recopiedCount(),
+                            reconciler.lengthCheckedCount(),
+                            Pace.REAL.nanos() - startNanos);
+            if (wasIdle) {
+                return;
+            }
+        }
+        target.report.add(Kind.NOT_IDLE, Subject.SOURCE, "it was written to during the cutover");
+    }
+
+    private void converge(Reconciler reconciler) {
+        Duration last = reconciler.round();
+        Duration shortest = last;
+        for (int futile = 0; last.compareTo(SHORT_ROUND) > 0; ) {
+            if (futile >= FUTILE_ROUNDS_MAX) {
+                if (last.multipliedBy(PAUSE_MARGIN).compareTo(firstPause()) <= 0) {
+                    return;
+                }
+                target.progress.warn(
+                        "the cutover waits, because it would pause writes for about %s; reduce the source's load"
+                                .formatted(Humanize.time(last.toNanos())));
+            }
+            last = reconciler.round();
+            if (last.compareTo(shortest) < 0) {
+                shortest = last;
+            } else {
+                futile++;
+            }
+        }
+    }
+
+    /** The first pause is short, in case this process dies before it can end it. */
+    private Duration firstPause() {
+        return pause != null && pause.compareTo(timeout) < 0 ? pause : timeout;
+    }
+
+    /** Expiry continues, so only the counts of commands reveal a client's deletions. */
+    private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
+        SourceWrites writes = target.progress.retry(() -> new SourceWrites(source));
+        boolean wasIdle = verify(reconciler, replayer, false);
+        target.report.addWrites(target.progress.retry(writes::since));
+        return wasIdle;
+    }
+
+    private boolean verifyPaused(Reconciler reconciler, Replayer replayer, Duration duration) {
+        boolean isComplete = false;
+        try {
+            send(pauseFor(firstPause()));
+            boolean wasIdle = verify(reconciler, replayer, true);
+            if (!wasIdle || target.report.hasProblems()) {
+                return wasIdle;
+            }
+            long before = replayer.changeCount(true);
+            send(pauseFor(duration));
+            reconciler.catchUp();
+            isComplete = replayer.changeCount(true) == before;
+        } finally {
+            if (!isComplete) {
+                resume();
+            }
+        }
+        if (isComplete) {
+            target.progress.say(
+                    "point the application at the target now. The source's writes stay paused for %s; stop it before then, or go back to it with CLIENT UNPAUSE"
+                            .formatted(Humanize.clock(duration.toSeconds())));
+        }
+        return isComplete;
+    }
+
+    /** Runs the last round, and returns whether the source was idle meanwhile. */
+    private boolean verify(Reconciler reconciler, Replayer replayer, boolean isPaused) {
+        reconciler.catchUp();
+        long before = replayer.changeCount(isPaused);
+        reconciler.round();
+        Map<Integer, String> differences = target.progress.retry(this::compareCounts);
+        reconciler.catchUp();
+        boolean wasIdle = replayer.changeCount(isPaused) == before;
+        if (wasIdle && !target.report.hasProblems()) {
+            differences.forEach(
+                    (database, how) ->
+                            target.report.add(Kind.DIFFERS, Subject.database(database), how));
+        }
+        return wasIdle;
+    }
+
+    /** Detects keys that another client has added to the target or removed from it. */
+    private Map<Integer, String> compareCounts() {
+        Map<Integer, String> differences = new TreeMap<>();
+        var from = new Inventory(source);
+        var to = new Inventory(target.deployment);
+        Topology topology = target.deployment.refresh();
+        Set<Integer> databases = from.databases();
+        databases.addAll(to.databases());
+        for (int database :
+                from.isListComplete() && to.isListComplete() ? databases : Set.<Integer>of()) {
+            long uncertain = from.expiringHashCount(database) + to.expiringHashCount(database);
+            long expected = from.lastingCount(database);
+            long actual = to.lastingCount(database);
+            if (Math.abs(expected - actual) > uncertain) {
+                differences.put(
+                        database,
+                        "the source has %s without a deadline, and the target %s"
+                                .formatted(
+                                        Report.count(expected, "key", "keys"),
+                                        Humanize.count(actual)));
+            }
+        }
+        if (!topology.owners().equals(target.deployment.refresh().owners())) {
+            throw new Outage("a master of the target has changed", null);
+        }
+        return differences;
+    }
+
+    private void resume() {
+        try {
+            send(Request.keyless("CLIENT", "UNPAUSE"));
+            target.progress.warn(
+                    "this attempt at the cutover has failed; the source accepts writes again");
+        } catch (Refusal | CommandFailure e) {
+            target.progress.warn(
+                    "the source may still be paused; run CLIENT UNPAUSE on it: " + e.getMessage());
+        }
+    }
+
+    private void send(Request request) {
+        target.progress.retry(() -> source.call(request)).check();
+    }
+
+    private static Request pauseFor(Duration duration) {
+        return Request.keyless("CLIENT", "PAUSE", duration.toMillis(), "WRITE");
+    }
+}

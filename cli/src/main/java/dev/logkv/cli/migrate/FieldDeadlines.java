@@ -1,0 +1,53 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.migrate.ValueType.Page;
+import java.util.List;
+
+/** The commands that read and set the deadlines of a page of a hash's fields. */
+final class FieldDeadlines {
+    static final String LOSS =
+            "some of its fields have deadlines; in the target, they never expire";
+
+    private FieldDeadlines() {}
+
+    static boolean areSupported(Deployment side) {
+        Refusal refusal =
+                side.call(Request.of("HPEXPIRETIME", new byte[0], "FIELDS", 1, "")).refusal();
+        return refusal == null || !refusal.isUnknownCommand();
+    }
+
+    /** Returns the command that reads them. The page must not be empty. */
+    static Request ask(byte[] key, Page page) {
+        Request request = Request.of("HPEXPIRETIME", key, "FIELDS", page.items().size() / 2);
+        for (int i = 0; i < page.items().size(); i += 2) {
+            request.add(page.items().get(i));
+        }
+        return request;
+    }
+
+    /** Returns a page with the deadlines of a reply. A field that is gone has expired since. */
+    static Page with(Page page, Reply reply) {
+        List<Long> deadlines =
+                reply.list().stream()
+                        .map(Reply::number)
+                        .map(time -> time == Clocks.ABSENT ? Clocks.LONG_AGO : time)
+                        .toList();
+        return new Page(page.cursor(), page.items(), page.next(), deadlines);
+    }
+
+    /** Sets them, after the page has been written. */
+    static void write(byte[] key, Page page, Clocks clocks, Writes writes) {
+        for (int i = 0; i < page.deadlines().size(); i++) {
+            if (page.deadline(i) != Clocks.NEVER) {
+                writes.add(
+                        Request.of(
+                                "HPEXPIREAT",
+                                key,
+                                clocks.translate(key, page.deadline(i)),
+                                "FIELDS",
+                                1,
+                                page.items().get(2 * i)));
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A migration from an RDB file. */
+final class FileCopy {
+    private FileCopy() {}
+
+    static void run(Migration migration, Path path) throws IOException {
+        var file = new InputFile(path);
+        file.bytes();
+        if (!file.isReadableAgain()) {
+            throw CommandFailure.usage(
+                    "the source is read three times, so it must be a regular file");
+        }
+        try (FileChannel channel = FileChannel.open(path);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment content =
+                    channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
+            migration.checkTarget();
+            copy(migration, new Snapshot(content, path.toString(), migration.progress));
+        }
+    }
+
+    private static void copy(Migration migration, Snapshot snapshot) {
+        boolean isOccupied = migration.checkContent(() -> snapshot.keyCount() == 0, List.of());
+        Destination target = migration.destination(null);
+        migration.progress.say("copying " + Report.count(snapshot.keyCount(), "key", "keys"));
+        migration.beginWriting(isOccupied, List.of());
+        snapshot.copyTo(target, new Libraries(target, migration.replaces));
+        long extra =
+                migration.progress.retry(new Inventory(target.deployment)::allKeyCount)
+                        - migration.report.copiedKeys;
+        if (extra > 0) {
+            migration.report.add(
+                    Kind.DIFFERS,
+                    Subject.SOURCE,
+                    "the target has " + Report.count(extra, "key", "keys") + " more");
+        }
+    }
+}

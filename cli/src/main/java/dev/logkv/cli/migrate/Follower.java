@@ -1,0 +1,167 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A migration from a busy source, as its replica.
+ *
+ * <p>One invariant makes it correct: every key either has been found equal since its last change,
+ * or is in {@link ChangedKeys}. The verified snapshot establishes it, the {@link Replayer}
+ * maintains it, and the {@link Cutover} empties the queue while nothing changes. So replaying need
+ * not be exact. A command that the target lacks, that spans its shards, whose reply is lost, or
+ * whose key has expired there during the lag, only makes the {@link Reconciler} copy that key
+ * again.
+ */
+final class Follower {
+    private static final int SNAPSHOTS_MAX = 5;
+    private static final long CHANGED_KEYS_BYTES =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** The rest after a round is this much longer than the round, to spare the source. */
+    private static final int REST_FACTOR = 3;
+
+    private static final Duration REST_MIN = Duration.ofSeconds(1);
+
+    private final Migration migration;
+    private final Login login;
+    private final Deployment source;
+    private final Progress progress;
+    private final CutoverRequest request;
+    private final Destination target;
+    private final Libraries libraries;
+    private final Cutover cutover;
+    private boolean isOccupied;
+
+    /**
+     * Checks both sides.
+     *
+     * @param pause as for {@link Cutover}
+     */
+    Follower(Migration migration, Login login, CutoverRequest request, @Nullable Duration pause) {
+        this.migration = migration;
+        this.login = login;
+        this.request = request;
+        progress = migration.progress;
+        source = migration.openSource(login);
+        checkSource(source);
+        isOccupied =
+                migration.checkContent(() -> new Inventory(source).allKeyCount() == 0, List.of());
+        target = migration.destination(source);
+        libraries = new Libraries(target, migration.replaces);
+        cutover = new Cutover(source, target, pause, migration.timeout);
+    }
+
+    void run() throws IOException {
+        for (int snapshots = 1; ; snapshots++) {
+            try (var link = new ReplicaLink(login, migration.timeout, progress);
+                    var probe =
+                            progress.retry(
+                                    () -> new SourceProbe(login, migration.timeout, source, link));
+                    var changed = new ChangedKeys(CHANGED_KEYS_BYTES)) {
+                follow(link, probe, changed);
+                return;
+            } catch (Resync e) {
+                if (snapshots == SNAPSHOTS_MAX) {
+                    throw CommandFailure.unusable(
+                            e.getMessage() + "; giving up after " + snapshots + " snapshots");
+                }
+                progress.warn(e.getMessage() + "; starting again from a new snapshot");
+            }
+        }
+    }
+
+    private static void checkSource(Deployment source) {
+        var inventory = new Inventory(source);
+        if (inventory.isLogKV() || source.topology().isCluster()) {
+            throw CommandFailure.usage(
+                    "--follow needs a Redis or Valkey that is not a cluster; stop the writers, and migrate without it");
+        }
+        if (!inventory.values("replication", "role").contains("master")) {
+            throw CommandFailure.usage(
+                    "--follow needs a master, and INFO replication does not show the source as one");
+        }
+        // Finds missing permissions before the long copy. Only a pattern for all keys matches.
+        source.run(
+                        List.of(
+                                Request.keyless("COMMAND", "INFO", "SET"),
+                                Request.keyless("MULTI"),
+                                Request.of("DUMP", new byte[] {1}),
+                                Request.keyless("EXEC")),
+                        null)
+                .forEach(Reply::check);
+    }
+
+    private void follow(ReplicaLink link, SourceProbe probe, ChangedKeys changed)
+            throws IOException {
+        long snapshotNanos = Pace.REAL.nanos();
+        TargetWatch watch = copySnapshot(link);
+        var replayer = new Replayer(link, source, target, changed, watch, snapshotNanos);
+        var reconciler =
+                new Reconciler(
+                        target,
+                        changed,
+                        probe,
+                        replayer,
+                        watch,
+                        () -> libraries.copy(progress.retry(() -> Libraries.of(source))));
+        Supplier<String> status =
+                () ->
+                        "following: lag %s and %s; %s to verify"
+                                .formatted(
+                                        Humanize.time(replayer.lagNanos()),
+                                        Humanize.bytes(
+                                                link.receivedOffset() - link.appliedOffset()),
+                                        Report.count(
+                                                changed.count(), "changed key", "changed keys"));
+        progress.describe(status);
+        reconciler.round();
+        progress.say(status.get());
+        if (target.report.hasProblems()) {
+            progress.warn(
+                    "the copy has the problems above, so the source will not be paused; to accept them, stop its writers and "
+                            + request.instruction());
+        } else {
+            progress.say("ready; for the cutover, " + request.instruction());
+        }
+        awaitRequest(reconciler);
+        progress.say("cutting over");
+        changed.distrustAll();
+        cutover.run(reconciler, replayer);
+    }
+
+    private TargetWatch copySnapshot(ReplicaLink link) throws IOException {
+        try (FileChannel file = Spool.temporaryFile();
+                Arena arena = Arena.ofConfined()) {
+            progress.repeat(() -> link.start(file));
+            var snapshot = new Snapshot(Spool.map(file, arena), "the source's snapshot", progress);
+            request.checkPossible();
+            progress.say(
+                    "copying a snapshot of " + Report.count(snapshot.keyCount(), "key", "keys"));
+            migration.beginWriting(isOccupied, List.of());
+            isOccupied = true;
+            TargetWatch watch = progress.retry(() -> new TargetWatch(target));
+            snapshot.copyTo(target, libraries);
+            return watch;
+        }
+    }
+
+    private void awaitRequest(Reconciler reconciler) {
+        Duration rest = REST_MIN;
+        for (long since = Pace.REAL.nanos(); !request.isMade(); Pace.REAL.pause()) {
+            reconciler.catchUp();
+            if (Pace.REAL.hasPassed(rest, since)) {
+                rest = REST_MIN.plus(reconciler.round().multipliedBy(REST_FACTOR));
+                since = Pace.REAL.nanos();
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.migrate.ValueType.Page;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a hash whose fields have deadlines with the target's. Fields may expire meanwhile, so
+ * those that are about to are ignored on both sides.
+ */
+final class HashVerifier {
+    private final Destination target;
+    private final byte[] key;
+
+    /** Fields count if they live beyond this time of the target. */
+    private final long horizon;
+
+    private long expectedCount;
+    private @Nullable String difference;
+
+    private HashVerifier(Destination target, byte[] key, long horizon) {
+        this.target = target;
+        this.key = key;
+        this.horizon = horizon;
+    }
+
+    /**
+     * Returns how the hash differs, or null.
+     *
+     * @param expected passes the source's pages to its argument
+     * @param marginMillis how much earlier a field may expire in the source
+     */
+    static @Nullable String difference(
+            Destination target, byte[] key, Consumer<Consumer<Page>> expected, long marginMillis) {
+        for (long allowedMillis = Destination.SLACK_MILLIS; ; ) {
+            long start = target.now(key);
+            String difference =
+                    new HashVerifier(target, key, start + allowedMillis + marginMillis)
+                            .compare(expected);
+            long elapsed = difference == null ? 0 : target.now(key) - start;
+            if (elapsed < allowedMillis) {
+                return difference;
+            }
+            allowedMillis = 2 * elapsed; // a field that counts may have expired
+        }
+    }
+
+    private @Nullable String compare(Consumer<Consumer<Page>> expected) {
+        expected.accept(this::lookUp);
+        if (difference != null) {
+            return difference;
+        }
+        long[] actualCount = {0};
+        target.reader.forEachPage(
+                ValueType.HASH,
+                key,
+                page -> {
+                    actualCount[0] += page.deadlines().stream().filter(this::counts).count();
+                    target.progress.advance(0);
+                });
+        // The source's scan may repeat a field.
+        return actualCount[0] > expectedCount ? KeyVerifier.CONTENT : null;
+    }
+
+    private void lookUp(Page page) {
+        if (difference != null || page.items().isEmpty()) {
+            return;
+        }
+        List<Request> requests = new ArrayList<>(List.of(FieldDeadlines.ask(key, page)));
+        requests.addAll(ValueType.HASH.lookUp(key, page));
+        List<Reply> replies = target.deployment.run(requests, null);
+        List<Reply> values =
+                replies.stream().skip(1).flatMap(reply -> reply.list().stream()).toList();
+        for (int i = 0; i < values.size(); i++) {
+            long deadline = target.clocks.translate(key, page.deadline(i));
+            if (!counts(deadline)) {
+                continue;
+            }
+            expectedCount++;
+            if (values.get(i).isNull()
+                    || !Arrays.equals(values.get(i).bytes(), page.items().get(2 * i + 1))) {
+                difference = KeyVerifier.CONTENT;
+            } else if (replies.getFirst().at(i).number() != deadline) {
+                difference = "a field's deadline differs";
+            }
+        }
+        target.progress.advance(0);
+    }
+
+    private boolean counts(long deadline) {
+        return deadline == Clocks.NEVER || deadline > horizon;
+    }
+}

@@ -1,0 +1,159 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.rdb.RdbStream;
+import java.lang.foreign.Arena;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies the changed keys while the source is busy, and copies those again that differ. */
+final class Reconciler {
+    /** Collections of this many elements take too long to compare in every round. */
+    private static final long LARGE_COUNT = 20_000;
+
+    private final Destination target;
+    private final ChangedKeys changed;
+    private final SourceProbe probe;
+    private final Replayer replayer;
+    private final TargetWatch watch;
+    private final Runnable copyLibraries;
+    private long recopiedCount;
+    private long lengthCheckedCount;
+
+    Reconciler(
+            Destination target,
+            ChangedKeys changed,
+            SourceProbe probe,
+            Replayer replayer,
+            TargetWatch watch,
+            Runnable copyLibraries) {
+        this.watch = watch;
+        this.target = target;
+        this.changed = changed;
+        this.probe = probe;
+        this.replayer = replayer;
+        this.copyLibraries = copyLibraries;
+    }
+
+    /** Applies all that the source has written so far. */
+    void catchUp() {
+        replayer.advanceTo(target.progress.retry(probe::offset));
+    }
+
+    /** Catches up, verifies the keys that have changed until then, and returns how long it took. */
+    Duration round() {
+        long startNanos = Pace.REAL.nanos();
+        lengthCheckedCount = 0;
+        catchUp();
+        if (replayer.takeLibraryChange()) {
+            copyLibraries.run();
+        }
+        changed.drain(
+                batch ->
+                        batch.stream()
+                                .distinct()
+                                .collect(Collectors.groupingBy(KeyName::database))
+                                .values()
+                                .forEach(this::verify));
+        watch.check();
+        return Duration.ofNanos(Pace.REAL.nanos() - startNanos);
+    }
+
+    /** Returns how often a key was copied again. */
+    long recopiedCount() {
+        return recopiedCount;
+    }
+
+    /** Returns how many keys the last round has compared only by length and deadline. */
+    long lengthCheckedCount() {
+        return lengthCheckedCount;
+    }
+
+    private void verify(List<KeyName> keys) {
+        int database = keys.getFirst().database();
+        if (!target.select(database)) {
+            return;
+        }
+        for (List<KeyName> part : target.progress.retry(() -> probe.split(keys))) {
+            List<KeyName> suspects = new ArrayList<>();
+            try (Arena arena = Arena.ofConfined()) {
+                SourceProbe.Sample sample =
+                        target.progress.retry(() -> probe.read(part, changed, arena));
+                replayer.advanceTo(sample.offset());
+                target.select(database);
+                reconcile(database, sample.keys());
+                sample.lengths()
+                        .forEach(
+                                (key, length) -> {
+                                    var name = new KeyName(database, key.name());
+                                    if (target.progress.retry(
+                                            () -> hasOutline(name, key.deadline(), length))) {
+                                        lengthCheckedCount++;
+                                    } else {
+                                        suspects.add(name);
+                                    }
+                                });
+            }
+            if (!suspects.isEmpty()) {
+                suspects.forEach(changed::distrust);
+                verify(suspects);
+            }
+        }
+    }
+
+    private void reconcile(int database, List<KeyState> keys) {
+        var writer = new StateWriter(target, database);
+        List<KeyState> differing = differing(keys);
+        if (!differing.isEmpty()) {
+            writer.adjust(differing);
+            differing = differing(differing);
+            recopiedCount += writer.write(differing);
+        }
+        Map<KeyState, String> left = StateVerifier.differences(target, differing);
+        left.forEach(
+                (key, how) ->
+                        target.report.add(Kind.DIFFERS, Subject.key(database, key.name()), how));
+        for (KeyState key : keys) {
+            writer.reportLoss(key);
+            Request length = lengthIfLarge(key);
+            if (length != null && !left.containsKey(key)) {
+                changed.trust(new KeyName(database, key.name()), length);
+            }
+        }
+    }
+
+    private List<KeyState> differing(List<KeyState> keys) {
+        return List.copyOf(StateVerifier.differences(target, keys).keySet());
+    }
+
+    private boolean hasOutline(KeyName name, long deadline, Reply length) {
+        Request ask = changed.trustedLength(name);
+        return ask != null
+                && length.refusal() == null
+                && length.number() >= LARGE_COUNT
+                && length.equals(target.deployment.call(ask))
+                && target.clocks.matches(
+                        name.name(), deadline, target.reader.deadline(name.name()), true);
+    }
+
+    /** Consumer groups and field deadlines can differ although every command has succeeded. */
+    private static @Nullable Request lengthIfLarge(KeyState key) {
+        if (key.value() instanceof RdbStream stream
+                && stream.groups().isEmpty()
+                && stream.counters().length() >= LARGE_COUNT) {
+            return Request.of("XLEN", key.name());
+        }
+        return key.value() instanceof RdbElements elements
+                        && elements.size() >= LARGE_COUNT
+                        && !elements.hasDeadlines()
+                        && KeyState.type(elements) != ValueType.STRING
+                ? KeyState.type(elements).length(key.name())
+                : null;
+    }
+}

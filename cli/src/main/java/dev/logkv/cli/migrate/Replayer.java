@@ -1,0 +1,210 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Applies the replication stream to the target, and records the keys that it changes. A command on
+ * keys is sent at most once. If it fails, or its outcome is unknown, the {@link Reconciler} finds
+ * the difference.
+ */
+final class Replayer {
+    private static final Set<String> EXPIRY_COMMANDS = Set.of("DEL", "UNLINK", "HDEL");
+
+    private final ReplicaLink link;
+    private final Destination target;
+    private final ChangedKeys changed;
+    private final TargetWatch watch;
+    private final CommandKeys commandKeys;
+    private final RespInput input;
+    private final long startOffset;
+    private final List<Request> pipeline = new ArrayList<>();
+    private final Set<String> reported = new HashSet<>();
+    private long pipelineBytes;
+
+    /** The offset after the last command of the pipeline. */
+    private long queuedOffset;
+
+    private int database;
+    private long changeCount;
+    private long deletionCount;
+    private boolean hasChangedLibraries;
+    private long currentNanos;
+
+    /**
+     * Starts at the snapshot.
+     *
+     * @param snapshotNanos when that was requested
+     */
+    Replayer(
+            ReplicaLink link,
+            Deployment source,
+            Destination target,
+            ChangedKeys changed,
+            TargetWatch watch,
+            long snapshotNanos) {
+        this.watch = watch;
+        this.link = link;
+        this.target = target;
+        this.changed = changed;
+        commandKeys = new CommandKeys(source, target.progress);
+        input = new RespInput(link::read);
+        startOffset = link.appliedOffset();
+        currentNanos = snapshotNanos;
+        queuedOffset = startOffset;
+    }
+
+    /** Applies the stream exactly up to an offset that the source has just reported. */
+    void advanceTo(long offset) {
+        long reportedNanos = Pace.REAL.nanos();
+        try {
+            while (offset() < offset) {
+                apply(Replicated.read(input, Pager.ELEMENT_BYTES_MAX));
+            }
+        } catch (IOException e) {
+            throw Spool.failure(e);
+        }
+        if (offset() != offset) {
+            throw CommandFailure.unusable("the source's replication offset contradicts its stream");
+        }
+        flush();
+        currentNanos = reportedNanos;
+    }
+
+    /** Returns an upper bound for the age of the oldest write that has not been applied. */
+    long lagNanos() {
+        return Pace.REAL.nanos() - currentNanos;
+    }
+
+    /** Returns the number of write commands so far, or of those that expiry cannot have caused. */
+    long changeCount(boolean withDeletions) {
+        return changeCount - (withDeletions ? 0 : deletionCount);
+    }
+
+    /** Returns whether a function library has changed since the last call. */
+    boolean takeLibraryChange() {
+        boolean hasChanged = hasChangedLibraries;
+        hasChangedLibraries = false;
+        return hasChanged;
+    }
+
+    private long offset() {
+        return startOffset + input.position();
+    }
+
+    /** A transaction's commands are applied singly: they may span the target's shards. */
+    private void apply(Replicated command) {
+        switch (command.name()) {
+            case "PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
+            case "SELECT" -> {
+                flush();
+                database = command.database(1);
+            }
+            default -> {
+                changeCount++;
+                deletionCount += EXPIRY_COMMANDS.contains(command.name()) ? 1 : 0;
+                change(command);
+            }
+        }
+    }
+
+    private void change(Replicated command) {
+        switch (command.name()) {
+            case "FUNCTION" -> hasChangedLibraries = true;
+            case "FLUSHALL" -> empty(0, command.name());
+            case "FLUSHDB" -> empty(database, command.name());
+            case "SWAPDB" -> throw new Resync("the source has run SWAPDB");
+            case "EVAL", "EVALSHA" ->
+                    throw CommandFailure.unusable(
+                            "the source replicates scripts instead of their effects; set lua-replicate-commands to yes");
+            default -> changeKeys(command, commandKeys.of(command));
+        }
+    }
+
+    private void changeKeys(Replicated command, List<byte[]> keys) {
+        if (keys.isEmpty()) {
+            if (reported.add(command.name())) {
+                target.report.add(
+                        Kind.NOT_COPIED,
+                        Subject.SOURCE,
+                        "the effect of " + command.name() + ", which names no key");
+            }
+            return;
+        }
+        int written = command.writtenDatabase(database);
+        Request request = command.isComplete() ? command.request(keys.getFirst()) : null;
+        boolean fits = request != null && request.bytes() <= target.requestBytesMax;
+        boolean keepsTrust =
+                fits && keys.size() == 1 && written == database && !command.expiresFields();
+        keys.forEach(key -> record(new KeyName(database, key), keepsTrust));
+        if (written != database) {
+            record(new KeyName(written, keys.getLast()), false);
+        }
+        if (request != null && fits) {
+            if (pipelineBytes + request.bytes() > Deployment.DUPLEX_BYTES) {
+                send();
+            }
+            pipeline.add(request);
+            pipelineBytes += request.bytes();
+            queuedOffset = offset();
+        }
+    }
+
+    private void record(KeyName key, boolean keepsTrust) {
+        changed.add(key);
+        if (!keepsTrust) {
+            changed.distrust(key);
+        }
+    }
+
+    private void empty(int index, String command) {
+        flush();
+        if (target.select(index)) {
+            watch.flush(command);
+        }
+    }
+
+    private void flush() {
+        queuedOffset = offset();
+        send();
+    }
+
+    private void send() {
+        if (!pipeline.isEmpty() && target.select(database)) {
+            try {
+                List<Reply> replies = target.deployment.run(pipeline, null);
+                for (int i = 0; i < replies.size(); i++) {
+                    if (replies.get(i).refusal() != null) {
+                        distrust(pipeline.get(i));
+                    }
+                }
+            } catch (Outage | Refusal e) {
+                target.progress.say(
+                        e.getMessage()
+                                + "; the keys of the last commands will be compared with the source");
+                pipeline.forEach(this::distrust);
+                // Waits for the target, so that the following commands are not lost too.
+                target.progress.retry(
+                        () ->
+                                target.deployment.run(
+                                        pipeline.stream()
+                                                .map(lost -> Request.of("EXISTS", lost.route))
+                                                .toList(),
+                                        null));
+            }
+        }
+        pipeline.clear();
+        pipelineBytes = 0;
+        link.setAppliedOffset(queuedOffset);
+    }
+
+    private void distrust(Request request) {
+        changed.distrust(new KeyName(database, request.route));
+    }
+}

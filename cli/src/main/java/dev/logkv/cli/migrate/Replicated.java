@@ -1,0 +1,104 @@
+package dev.logkv.cli.migrate;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A command of the replication stream.
+ *
+ * @param name in upper case
+ * @param words the name and the arguments; only the first ones if all would not fit in memory
+ * @param wordCount how many there were
+ */
+record Replicated(String name, List<byte[]> words, long wordCount) {
+    private static final int WORD_OVERHEAD_BYTES = 64;
+
+    static Replicated read(RespInput input, long bytesMax) throws IOException {
+        String header = input.line();
+        long count = RespInput.number('*', header);
+        List<byte[]> words = new ArrayList<>();
+        long bytes = 0;
+        for (long i = 0; i < count; i++) {
+            long length = RespInput.number('$', input.line());
+            bytes += length + WORD_OVERHEAD_BYTES;
+            if (bytes <= bytesMax) {
+                words.add(input.string(length));
+            } else {
+                input.string(length, _ -> {});
+            }
+        }
+        if (words.isEmpty()) {
+            throw RespInput.unexpected(header);
+        }
+        return new Replicated(keyword(words.getFirst()), words, count);
+    }
+
+    boolean isComplete() {
+        return words.size() == wordCount;
+    }
+
+    /** Returns a word, which the migration cannot do without. */
+    byte[] word(long index) {
+        if (index >= words.size()) {
+            throw new Resync(
+                    "the source has run a " + name + " that is too large for this command's heap");
+        }
+        return words.get((int) index);
+    }
+
+    int database(int index) {
+        return (int) RespInput.number(':', ":" + keyword(word(index)));
+    }
+
+    /** Returns the database that {@code MOVE} or {@code COPY} writes to, or else the given one. */
+    int writtenDatabase(int selected) {
+        int database = name.equals("MOVE") ? database(2) : selected;
+        for (int i = 3; name.equals("COPY") && i < wordCount; i++) {
+            database = keyword(word(i)).equals("DB") ? database(i + 1) : database;
+        }
+        return database;
+    }
+
+    /**
+     * Returns whether it sets the deadline of a field, which may pass before it is changed again.
+     */
+    boolean expiresFields() {
+        return name.startsWith("H") && name.contains("EX");
+    }
+
+    /**
+     * Returns it for the target. A stream's options are left out if they have had their effect, and
+     * only a replica or a newer server would accept them.
+     */
+    Request request(byte[] route) {
+        if (!name.equals("XADD") && !name.equals("XTRIM")) {
+            return Request.near(route, words.toArray());
+        }
+        Request request = Request.of(name, route);
+        int next = 2;
+        while (next < words.size()) {
+            switch (keyword(word(next))) {
+                case "MAXLEN", "MINID" -> {
+                    int end = next + (keyword(word(next + 1L)).equals("=") ? 3 : 2);
+                    request.add(words.subList(next, end).toArray());
+                    next = end;
+                }
+                case "NOMKSTREAM" -> request.add(word(next++));
+                case "KEEPREF" -> next += 1;
+                case "LIMIT", "IDMPAUTO" -> next += 2;
+                case "IDMP" -> next += 3;
+                default -> {
+                    return request.add(words.subList(next, words.size()).toArray());
+                }
+            }
+        }
+        return request;
+    }
+
+    private static String keyword(byte[] word) {
+        return new String(word, StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
+    }
+}

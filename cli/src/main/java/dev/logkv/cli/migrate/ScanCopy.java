@@ -1,0 +1,196 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.server.client.Endpoint;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/** A migration from an idle server, whose keys are scanned: once to copy, and once to verify. */
+final class ScanCopy {
+    private final Migration migration;
+    private final Deployment source;
+    private final Deployment target;
+    private final Inventory from;
+    private final Inventory to;
+    private final Progress progress;
+    private final Report report;
+
+    ScanCopy(Migration migration, Login login) {
+        this.migration = migration;
+        source = migration.openSource(login);
+        target = migration.target;
+        from = new Inventory(source);
+        to = new Inventory(target);
+        progress = migration.progress;
+        report = migration.report;
+        progress.measure(source::receivedBytes);
+    }
+
+    /** Failures before the first write are not retried: they are probably mistakes. */
+    void run() {
+        var writes = new SourceWrites(source);
+        var losses = new SourceLosses(from);
+        long keyCount = from.allKeyCount();
+        List<byte[]> buckets = from.buckets();
+        List<byte[]> replaced = from.isLogKV() ? to.buckets() : List.of();
+        boolean isOccupied =
+                migration.checkContent(
+                        () -> keyCount == 0 && Migration.filledCount(source, buckets) == 0,
+                        replaced);
+        announce(keyCount, buckets.size());
+        var job = new Job(source, migration.destination(source));
+        List<byte[]> libraries = libraries();
+        if (!from.isLogKV()) {
+            reportIndexes();
+        }
+        if (from.mayHideBuckets()) {
+            report.add(
+                    Kind.NOT_COPIED,
+                    Subject.SOURCE,
+                    "any buckets that its user may not read; grant bucket%R~*");
+        }
+        migration.beginWriting(isOccupied, replaced);
+        new Libraries(job.destination(), migration.replaces).copy(libraries);
+
+        progress.begin("copying", keyCount);
+        report.copiedKeys =
+                eachDatabase(index -> progress.retry(() -> new KeyCopier(job, index)).run());
+        progress.begin("copying buckets", ProgressBar.UNKNOWN);
+        report.copiedEntries =
+                eachBucket(this::sourceBuckets, bucket -> new BucketCopier(job, bucket).copy());
+
+        progress.begin("verifying", keyCount);
+        report.verifiedKeys =
+                eachDatabase(index -> progress.retry(() -> new KeyVerifier(job, index)).run());
+        progress.begin("verifying buckets", ProgressBar.UNKNOWN);
+        report.verifiedEntries =
+                eachBucket(this::allBuckets, bucket -> new BucketCopier(job, bucket).verify());
+        report.addWrites(progress.retry(writes::since));
+        progress.retry(losses::since)
+                .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
+    }
+
+    private void announce(long keyCount, int bucketCount) {
+        progress.say(
+                "copying %s%s; the source must stay idle until this command ends"
+                        .formatted(
+                                Report.count(keyCount, "key", "keys"),
+                                bucketCount == 0
+                                        ? ""
+                                        : " and "
+                                                + Report.count(bucketCount, "bucket", "buckets")));
+        if (from.optional("COMMAND", "INFO", "SET").isEmpty()) {
+            progress.warn("the source refuses COMMAND INFO, so writes to it may go unnoticed");
+        }
+        if (from.values("replication", "master_link_status").contains("down")) {
+            progress.warn(
+                    "the source is a replica that has lost its master, so its data may be old");
+        }
+        if (!from.hasSection("commandstats")) {
+            progress.warn("the source has no INFO commandstats, so writes to it may go unnoticed");
+        }
+    }
+
+    private List<byte[]> libraries() {
+        try {
+            return Libraries.of(source);
+        } catch (Refusal e) {
+            List<String> counts = from.values("memory", "number_of_libraries");
+            if (counts.stream().anyMatch(count -> !count.equals("0"))) {
+                report.add(
+                        Kind.NOT_COPIED, Subject.SOURCE, "its function libraries: " + e.reason());
+            } else if (counts.isEmpty() && !e.isUnknownCommand()) {
+                progress.warn(
+                        "the source denies FUNCTION LIST; any functions that it has are not copied");
+            }
+            return List.of();
+        }
+    }
+
+    private void reportIndexes() {
+        from.optional("FT._LIST").stream()
+                .map(index -> "the search index " + Subject.quote(index.bytes()))
+                .distinct()
+                .forEach(index -> report.add(Kind.NOT_COPIED, Subject.SOURCE, index));
+    }
+
+    private long eachDatabase(IntToLongFunction work) {
+        long sum = 0;
+        for (int index : progress.retry(this::allDatabases)) {
+            source.select(index);
+            target.select(index);
+            if (progress.retry(() -> bothHave(index))) {
+                sum += work.applyAsLong(index);
+            }
+        }
+        source.select(0);
+        target.select(0);
+        return sum;
+    }
+
+    /** Includes the target's, because a source that restarts may lose a whole database. */
+    private Set<Integer> allDatabases() {
+        Set<Integer> indexes = from.databases();
+        indexes.addAll(to.databases());
+        return indexes;
+    }
+
+    private boolean bothHave(int database) {
+        long keyCount;
+        try {
+            keyCount = from.keyCount();
+        } catch (Refusal e) {
+            report.add(Kind.DIFFERS, Subject.database(database), e.reason());
+            return false;
+        }
+        try {
+            to.keyCount();
+            return true;
+        } catch (Refusal e) {
+            String keys = Report.count(keyCount, "key", "keys");
+            report.add(Kind.NOT_COPIED, Subject.database(database), keys + "; " + e.reason());
+            return false;
+        }
+    }
+
+    private long eachBucket(Supplier<Collection<byte[]>> buckets, ToLongFunction<byte[]> work) {
+        boolean hasBuckets = progress.retry(to::isLogKV);
+        long sum = 0;
+        for (byte[] bucket : progress.retry(buckets)) {
+            if (hasBuckets) {
+                sum += work.applyAsLong(bucket);
+            } else {
+                report.add(Kind.NOT_COPIED, Subject.bucket(bucket), "only LogKV has buckets");
+            }
+        }
+        return sum;
+    }
+
+    /** With a Redis source, the target's buckets are not part of the migration. */
+    private Collection<byte[]> allBuckets() {
+        Set<byte[]> names = new TreeSet<>(Arrays::compareUnsigned);
+        names.addAll(sourceBuckets());
+        if (from.isLogKV()) {
+            names.addAll(to.buckets());
+        }
+        return names;
+    }
+
+    /** A node lists only the buckets of the shards that it leads. */
+    private List<byte[]> sourceBuckets() {
+        Map<Integer, Endpoint> owners = source.refresh().owners();
+        List<byte[]> buckets = from.buckets();
+        if (!owners.equals(source.refresh().owners())) {
+            throw new Outage("a master of the source has changed", null);
+        }
+        return buckets;
+    }
+}

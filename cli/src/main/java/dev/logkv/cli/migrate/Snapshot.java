@@ -1,0 +1,206 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.rdb.RdbException;
+import dev.logkv.server.rdb.RdbFile;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An RDB file that is mapped into memory. It is read three times: to check it before the target is
+ * changed, to copy it, and to compare the target with it.
+ */
+final class Snapshot {
+    private static final int BATCH_KEYS_MAX = 4000;
+    private static final long BATCH_BYTES = 512 << 10;
+
+    private final MemorySegment content;
+    private final Progress progress;
+    private final List<byte[]> libraries = new ArrayList<>();
+    private final Set<RdbFile.ModuleState> modules = new LinkedHashSet<>();
+    private long keyCount;
+    private long libraryBytes;
+    private long position;
+    private boolean isBaseOfLog;
+
+    /**
+     * Checks the whole file.
+     *
+     * @param name for messages
+     */
+    Snapshot(MemorySegment content, String name, Progress progress) {
+        this.content = content;
+        this.progress = progress;
+        try {
+            RdbFile file = open("checking", ProgressBar.UNKNOWN);
+            for (RdbFile.Part part = file.next(); part != null; part = file.next()) {
+                position = file.position();
+                note(part);
+            }
+            if (!file.checkEnd()) {
+                progress.warn(name + " has no checksum, so corruption in it may go unnoticed");
+            }
+        } catch (RdbException e) {
+            throw CommandFailure.badInput("cannot read " + name + ": " + e.getMessage());
+        }
+    }
+
+    /** Fails for an element that is too large to be held in memory. */
+    static void checkSize(long bytes) {
+        if (bytes > Pager.ELEMENT_BYTES_MAX) {
+            throw CommandFailure.unusable(
+                    "the source has an element of %s, more than a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
+                            .formatted(Humanize.bytes(bytes)));
+        }
+    }
+
+    long keyCount() {
+        return keyCount;
+    }
+
+    /** Copies everything to a target without keys, and verifies it. */
+    void copyTo(Destination target, Libraries targetLibraries) {
+        Report report = target.report;
+        reportOmissions(report);
+        targetLibraries.copy(libraries);
+        long now = progress.retry(() -> target.now(new byte[0]));
+        report.copiedKeys = 0;
+        report.verifiedKeys = 0;
+        long expired =
+                inBatches(
+                        "copying",
+                        target,
+                        now,
+                        (database, keys) ->
+                                report.copiedKeys += new StateWriter(target, database).write(keys));
+        if (expired > 0) {
+            progress.warn(
+                    "skipped "
+                            + Report.count(expired, "key that has", "keys that have")
+                            + " expired");
+        }
+        inBatches(
+                "verifying",
+                target,
+                now,
+                (database, keys) -> {
+                    Map<KeyState, String> differences = StateVerifier.differences(target, keys);
+                    differences.forEach(
+                            (key, how) ->
+                                    report.add(
+                                            Kind.DIFFERS, Subject.key(database, key.name()), how));
+                    report.verifiedKeys += keys.size() - differences.size();
+                });
+        target.deployment.select(0);
+    }
+
+    private void note(RdbFile.Part part) {
+        switch (part) {
+            case RdbFile.Key _ -> {
+                keyCount++;
+                progress.advance(1);
+            }
+            case RdbFile.Library(byte[] code) -> {
+                libraryBytes += code.length + 32L;
+                checkSize(libraryBytes);
+                libraries.add(code);
+            }
+            case RdbFile.ModuleState module -> {
+                checkSize(128L * modules.size());
+                modules.add(module);
+            }
+            case RdbFile.Property(String name, String value) ->
+                    isBaseOfLog |= name.equals("aof-base") && value.equals("1");
+        }
+    }
+
+    /** Modules that are loaded but unused save a few counters. */
+    private void reportOmissions(Report report) {
+        for (RdbFile.ModuleState module : modules) {
+            if (module.hasStrings()) {
+                report.add(
+                        Kind.NOT_COPIED,
+                        Subject.SOURCE,
+                        "what the module " + module.type() + " stores outside keys");
+            } else {
+                progress.warn("the counters of the module " + module.type() + " are not copied");
+            }
+        }
+        if (isBaseOfLog) {
+            report.add(
+                    Kind.NOT_COPIED,
+                    Subject.SOURCE,
+                    "any later writes, because it is only the base of an append-only file");
+        }
+    }
+
+    /** Visits the keys with their database selected. Returns how many had expired by a time. */
+    private long inBatches(
+            String phase,
+            Destination target,
+            long now,
+            BiConsumer<Integer, List<KeyState>> visitor) {
+        RdbFile file = open(phase, keyCount);
+        long expired = 0;
+        for (RdbFile.Key key = nextKey(file); key != null; position = file.position()) {
+            int database = key.database();
+            List<KeyState> batch = new ArrayList<>();
+            long nameBytes = 0;
+            do {
+                batch.add(new KeyState(key.name(), key.deadline(), key.value()));
+                nameBytes += key.name().length;
+                key = nextKey(file);
+            } while (key != null
+                    && key.database() == database
+                    && batch.size() < BATCH_KEYS_MAX
+                    && file.position() - position + nameBytes < BATCH_BYTES);
+            List<KeyState> live =
+                    progress.retry(
+                            () ->
+                                    batch.stream()
+                                            .filter(
+                                                    state ->
+                                                            state.deadline() == Clocks.NEVER
+                                                                    || target.clocks.translate(
+                                                                                    state.name(),
+                                                                                    state
+                                                                                            .deadline())
+                                                                            >= now)
+                                            .toList());
+            expired += batch.size() - live.size();
+            if (!live.isEmpty() && target.select(database)) {
+                visitor.accept(database, live);
+            }
+            progress.advance(batch.size());
+        }
+        return expired;
+    }
+
+    /** Skips empty collections, as Redis does. */
+    private static RdbFile.@Nullable Key nextKey(RdbFile file) {
+        for (RdbFile.Part part = file.next(); part != null; part = file.next()) {
+            if (part instanceof RdbFile.Key key
+                    && !(key.value() instanceof RdbElements elements && elements.isVoid())) {
+                return key;
+            }
+        }
+        return null;
+    }
+
+    private RdbFile open(String phase, long keys) {
+        position = 0;
+        progress.measure(() -> position);
+        progress.begin(phase, keys);
+        return new RdbFile(content, Snapshot::checkSize);
+    }
+}

@@ -1,0 +1,209 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.server.rdb.Payloads;
+import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.rdb.RdbException;
+import dev.logkv.server.rdb.RdbValue;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads keys of the busy source in one transaction with its replication offset. Once the stream has
+ * been applied up to that offset, the target must hold exactly what was read.
+ */
+final class SourceProbe implements AutoCloseable {
+    /** Payloads beyond this many bytes in one transaction go to a temporary file. */
+    private static final long HEAP_BYTES_MAX = 4 << 20;
+
+    /**
+     * What a transaction has read.
+     *
+     * @param lengths the replies for the keys of which only the length was asked. Their states have
+     *     no value
+     */
+    record Sample(long offset, List<KeyState> keys, Map<KeyState, Reply> lengths) {}
+
+    private final Login login;
+    private final Duration timeout;
+    private final Deployment source;
+    private final KeyReader reader;
+    private final ReplicaLink link;
+    private @Nullable Node node;
+    private long heapBytes;
+
+    SourceProbe(Login login, Duration timeout, Deployment source, ReplicaLink link) {
+        this.login = login;
+        this.timeout = timeout;
+        this.source = source;
+        this.link = link;
+        reader = new KeyReader(source, false);
+    }
+
+    /** Returns the source's current offset. */
+    long offset() {
+        link.check();
+        return offset(source.call(Request.keyless("INFO", "replication")));
+    }
+
+    /** Splits keys of one database, so that no transaction occupies the source for long. */
+    List<List<KeyName>> split(List<KeyName> keys) {
+        source.select(keys.getFirst().database());
+        List<Reply> sizes =
+                source.run(
+                        keys.stream()
+                                .map(key -> Request.keyless("MEMORY", "USAGE", key.name()))
+                                .toList(),
+                        null);
+        List<List<KeyName>> parts = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            Reply reply = sizes.get(i);
+            long size =
+                    reply.refusal() != null
+                            ? HEAP_BYTES_MAX / 16
+                            : reply.isNull() ? 0 : reply.number();
+            bytes += size;
+            if (parts.isEmpty() || bytes > HEAP_BYTES_MAX) {
+                parts.add(new ArrayList<>());
+                bytes = size;
+            }
+            parts.getLast().add(keys.get(i));
+        }
+        return parts;
+    }
+
+    /**
+     * Reads keys of one database; of trusted ones, only the length and the deadline.
+     *
+     * @param arena keeps large values mapped
+     */
+    Sample read(List<KeyName> keys, ChangedKeys changed, Arena arena) {
+        link.check();
+        List<Request> reads = new ArrayList<>(List.of(Request.keyless("INFO", "replication")));
+        for (KeyName key : keys) {
+            reads.addAll(reader.askDeadline(key.name()));
+            reads.add(
+                    Objects.requireNonNullElse(
+                            changed.trustedLength(key), Request.of("DUMP", key.name())));
+        }
+        Iterator<Reply> replies = transact(keys.getFirst().database(), reads, arena).iterator();
+        var sample = new Sample(offset(replies.next()), new ArrayList<>(), new LinkedHashMap<>());
+        for (KeyName key : keys) {
+            long deadline = reader.readDeadline(replies).number();
+            if (changed.trustedLength(key) == null) {
+                sample.keys().add(new KeyState(key.name(), deadline, decode(key, replies.next())));
+            } else {
+                sample.lengths().put(new KeyState(key.name(), deadline, null), replies.next());
+            }
+        }
+        return sample;
+    }
+
+    private long offset(Reply info) {
+        Map<String, String> fields = info.info();
+        if (!"master".equals(fields.get("role"))
+                || !link.history().equals(fields.get("master_replid"))) {
+            throw new Outage("the source is no longer the master that was followed", null);
+        }
+        return RespInput.number(':', ":" + fields.get("master_repl_offset"));
+    }
+
+    private static @Nullable RdbValue decode(KeyName key, Reply dump) {
+        if (dump.isNull()) {
+            return null;
+        }
+        MemorySegment payload =
+                dump.value() instanceof MemorySegment mapped
+                        ? mapped
+                        : MemorySegment.ofArray(dump.bytes());
+        try {
+            RdbException.require(Payloads.isIntact(payload), "its checksum is wrong");
+            RdbValue value = Payloads.value(payload, Snapshot::checkSize);
+            return value instanceof RdbElements elements && elements.isVoid() ? null : value;
+        } catch (RdbException e) {
+            throw CommandFailure.unusable(
+                    "cannot read the DUMP of "
+                            + Subject.key(key.database(), key.name())
+                            + ": "
+                            + e.getMessage());
+        }
+    }
+
+    private List<Reply> transact(int database, List<Request> reads, Arena arena) {
+        Node open = node == null ? new Node(login, login.endpoint, timeout) : node;
+        node = open;
+        heapBytes = 0;
+        try {
+            open.select(database);
+            open.send(
+                    Stream.of(
+                                    List.of(Request.keyless("MULTI")),
+                                    reads,
+                                    List.of(Request.keyless("EXEC")))
+                            .flatMap(List::stream)
+                            .toList());
+            for (int i = 0; i <= reads.size(); i++) {
+                new Reply(next(open, arena)).check();
+            }
+            return new Reply(next(open, arena)).list();
+        } catch (IOException e) {
+            close();
+            throw open.broken(e);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private @Nullable Object next(Node from, Arena arena) throws IOException {
+        String line = from.raw().line();
+        char marker = line.isEmpty() ? ' ' : line.charAt(0);
+        return switch (marker) {
+            case '+' -> line;
+            case '-' -> from.refusal(line.substring(1));
+            case ':' -> RespInput.number(marker, line);
+            case '$' -> string(from.raw(), RespInput.number(marker, line), arena);
+            default -> {
+                List<@Nullable Object> elements = new ArrayList<>();
+                for (long left = RespInput.number('*', line); left > 0; left--) {
+                    elements.add(next(from, arena));
+                }
+                yield elements;
+            }
+        };
+    }
+
+    private @Nullable Object string(RespInput input, long length, Arena arena) throws IOException {
+        if (length < 0) {
+            return null;
+        }
+        if (length <= Math.max(1024, HEAP_BYTES_MAX - heapBytes)) {
+            heapBytes += length;
+            return input.string(length);
+        }
+        try (FileChannel file = Spool.temporaryFile()) {
+            input.string(length, part -> Spool.write(file, part));
+            return Spool.map(file, arena);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (node != null) {
+            node.close();
+            node = null;
+        }
+    }
+}

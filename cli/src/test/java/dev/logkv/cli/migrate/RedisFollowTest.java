@@ -1,0 +1,175 @@
+package dev.logkv.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.ServerOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code migrate --follow} from {@code redis-server} 6.2 or later, or from Valkey. */
+@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+class RedisFollowTest {
+    /** Each # becomes a random digit. A server refuses the commands that it lacks. */
+    private static final String[] WRITES =
+            """
+            INCR n#;INCRBYFLOAT f# 0.#;SET s## v EX 9999;APPEND s## #;PERSIST s##;GETDEL s##
+            MSET s## a s## b;MSETEX 2 s## a s## b EX 9999;RENAME s## s##;COPY h# h# REPLACE
+            SETBIT b# ### 1;BITOP XOR b# b# b#;PFADD p# ###;PFCOUNT p#;PFMERGE p# p#;DEL l# z#
+            RPUSH l# # #;LPOP l#;LMOVE l# l# LEFT RIGHT;SORT l# STORE l#;SADD t# ## ##;SPOP t# 2
+            ZINCRBY z# 0.# m#;ZPOPMIN z#;ZUNIONSTORE z# 2 z# t#;GEOADD g# #.# #.# m#;PUBLISH c m
+            HINCRBY h# f# 1;HDEL h# f#;HEXPIRE h# 999# FIELDS 1 f#;HPERSIST h# FIELDS 1 f#
+            XADD x# MAXLEN ~ 9 * f #;XADD x# * g #;XGROUP CREATE x# g 0;XAUTOCLAIM x# g c# 0 0
+            XREADGROUP GROUP g c# COUNT 2 STREAMS x# >;XTRIM x# MAXLEN #;XTRIM x# MAXLEN # DELREF
+            EVAL redis.call('incr',KEYS[1])redis.call('rpush',KEYS[2],1) 2 n# l#
+            BLPOP none 0.01;SET brief# v PX 1#;PEXPIRE brief# ##;HSETEX briefs# PX 1## FIELDS 1 f# v
+            """
+                    .split("[;\n]");
+
+    @RegisterExtension final Servers servers = new Servers();
+    @TempDir Path temp;
+
+    @ParameterizedTest
+    @CsvSource({"yes, 0", "no, 0", "yes, 3"})
+    void follow_randomWritesAndBrokenConnections_endsEqual(String diskless, int shards)
+            throws Exception {
+        Server source = master("--repl-diskless-sync", diskless, "--repl-backlog-size", "64mb");
+        Server target =
+                shards == 0 ? servers.logkv() : servers.logkvCluster(temp, 2, shards).getFirst();
+        Samples.fill(source);
+        Samples.fillStreams(source);
+        var writer = servers.keep(new Server(source.port));
+        var _ =
+                CompletableFuture.runAsync(
+                        () -> writeUntilClosed(writer), Thread.ofPlatform().daemon()::start);
+        var run = new FollowRun(temp, source, target);
+
+        for (int i = 0; i < 4; i++) {
+            sync(run, source, target);
+            source.run("CLIENT KILL TYPE replica");
+            target.run("CLIENT KILL TYPE normal");
+        }
+        System.out.println(run.assertCutsOver().out());
+
+        assertThat(source.text("INFO stats"))
+                .contains("sync_full:1\r")
+                .doesNotContain("sync_partial_ok:0");
+        for (String key : source.keys()) {
+            if (!key.startsWith("brief")) {
+                assertThat(content(target, key)).as(key).isEqualTo(content(source, key));
+            }
+        }
+    }
+
+    @Test
+    void follow_databasesAndFunctions_asARestrictedUser() throws Exception {
+        Server source =
+                master().run(
+                                "SET flushed v",
+                                "ACL SETUSER mover on nopass ~* +@read +@connection +@transaction +info +time +psync +replconf +client");
+        boolean hasFunctions = source.text("ACL SETUSER mover +function|list").equals("OK");
+        source.call("FUNCTION", "LOAD", Samples.library("old"));
+        Server target = servers.logkvWithScripts();
+        var run = new FollowRun(temp, source.as("mover"), target);
+        sync(run, source, target);
+
+        source.run(
+                "FLUSHALL",
+                "MSET a 1 b 2",
+                "MOVE a 1",
+                "COPY b c DB 2",
+                "SELECT 3",
+                "SET d 4",
+                "FLUSHDB",
+                "SET e 5",
+                "SELECT 0");
+        source.text("FUNCTION DELETE old");
+        source.call("FUNCTION", "LOAD", Samples.library("new"));
+        run.assertCutsOver();
+
+        assertThat(IntStream.range(0, 4).mapToObj(i -> target.run("SELECT " + i).text("KEYS *")))
+                .containsExactly("[b]", "[a]", "[c]", "[e]");
+        assertThat(target.text("FUNCTION LIST"))
+                .doesNotContain("old")
+                .contains(hasFunctions ? "new" : "[]");
+    }
+
+    @Test
+    void follow_afterSwapdbOrBeyondTheBacklog_startsAgain() throws Exception {
+        Server source = master("--repl-backlog-size", "16kb").run("SET k v");
+        Server target = servers.logkv();
+        var run = new FollowRun(temp, source, target, "--no-pause");
+        sync(run, source, target);
+
+        sync(run, source.run("SWAPDB 0 1"), target);
+        source.run("MULTI", "CLIENT KILL TYPE replica");
+        IntStream.range(0, 20).forEach(_ -> source.call("APPEND", "gap", "x".repeat(20_000)));
+        sync(run, source.run("EXEC"), target);
+
+        assertThat(run.assertCutsOver().err()).contains("SWAPDB", "repl-backlog-size");
+        assertThat(target.text("STRLEN gap")).isEqualTo("400000");
+        assertThat(target.run("SELECT 1").text("GET k")).isEqualTo("v");
+    }
+
+    @Test
+    void cutover_ofLargeKeys_comparesThemBeforeThePause() throws Exception {
+        Server source = master("--rdbcompression", "no");
+        source.call("EVAL", "for i = 1, 25000 do redis.call('rpush', 'list', i) end", 0);
+        Server target = servers.logkv(ServerOptions.builder().memoryBytes(32 << 20));
+        var run =
+                new FollowRun(
+                        temp,
+                        servers.intercept(source, "60000", () -> source.run("RPUSH list last")),
+                        target);
+        sync(run, source, target);
+        source.call("SET", "huge", "0123456789".repeat(600_000));
+        source.run("RPUSH list more");
+        run.await(() -> target.text("STRLEN huge").equals("6000000"));
+
+        target.run("LSET list 7 wrong");
+
+        assertThat(run.assertCutsOver().out())
+                .contains("\"recopiedKeys\":2,\"lengthCheckedKeys\":1");
+        assertThat(content(target, "list")).isEqualTo(content(source, "list"));
+    }
+
+    private Server master(String... options) throws Exception {
+        return servers.redis(temp, options).run("CONFIG SET repl-diskless-sync-delay 0");
+    }
+
+    /** Waits twice, because the first write may be part of a snapshot. */
+    private static void sync(FollowRun run, Server source, Server target)
+            throws InterruptedException {
+        for (int i = 0; i < 2; i++) {
+            String mark = source.text("TIME");
+            source.call("SET", "mark", mark);
+            run.await(() -> target.text("GET mark").equals(mark));
+        }
+    }
+
+    private static void writeUntilClosed(Server source) {
+        var random = new SplittableRandom(1);
+        Pattern digit = Pattern.compile("#");
+        while (true) {
+            source.text(
+                    digit.matcher(WRITES[random.nextInt(WRITES.length)])
+                            .replaceAll(_ -> "" + random.nextInt(10)));
+        }
+    }
+
+    private static List<Object> content(Server server, String key) {
+        Object value = server.dump(key).getLast();
+        return value.equals("stream")
+                ? List.of(server.call("XRANGE", key, "-", "+"), server.call("XPENDING", key, "g"))
+                : List.of(value, (Long) server.call("PTTL", key) < 0);
+    }
+}
