@@ -1,6 +1,8 @@
 package dev.logkv.server.conformance;
 
+import dev.logkv.server.resp.Text;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -66,6 +68,12 @@ final class Arguments {
                     """
                     * **0 ? ?? 1* *1 *1* s* s*t? [hl]* [^s]* [a-c] [z-a]* *[0-2] \\* p*p? p*[ab] [ [^
                     [] [a-]* [\\]a]* a\\ *a*b* [\200-\377]*""");
+
+    /** A string and a list, as {@code DUMP} serializes them. */
+    private static final List<String> PAYLOADS =
+            List.of(
+                    "000568656c6c6f0a006372df766534200a",
+                    "1201020c0c00000002000101816202ff0a00f2fe24002bb1131c");
 
     private final Random random;
     private List<String> request = new ArrayList<>();
@@ -148,6 +156,7 @@ final class Arguments {
             case "db" -> pick(DATABASES);
             case "member" -> member();
             case "value" -> value();
+            case "payload" -> Text.of(HexFormat.of().parseHex(pick(PAYLOADS)));
             case "element" -> letters(random.nextInt(20), 256);
             case "bits" ->
                     pick(words("i u")) + (chance(50) ? between(1, 64) : pick(words("1 4 8 63 64")));

@@ -78,6 +78,7 @@ final class Comparison implements AutoCloseable {
             Object keys = run(List.of(Request.of("SELECT", database), Request.of("KEYS", "*")));
             for (String key : Oracle.leaves(keys)) {
                 compareValue(key);
+                exchangePayloads(key);
                 run(
                         List.of(
                                 Request.of("PEXPIRETIME", key),
@@ -91,6 +92,20 @@ final class Comparison implements AutoCloseable {
     public void close() {
         redis.close();
         logkv.close();
+    }
+
+    /** Has each server restore the other's payload of a key, and compares the copies. */
+    private void exchangePayloads(String key) throws Mismatch {
+        String copy = key + "/copy";
+        String ofRedis = redis.run("DUMP", key, List.of()).getFirst();
+        String ofLogkv = logkv.run("DUMP", key, List.of()).getFirst();
+        List<String> expected = redis.run("RESTORE", copy, List.of("0", ofLogkv));
+        List<String> actual = logkv.run("RESTORE", copy, List.of("0", ofRedis));
+        if (!expected.equals(List.of("+OK")) || !actual.equals(expected)) {
+            throw mismatch("payload", Request.of("RESTORE of", key), expected, actual);
+        }
+        compareValue(copy);
+        run(List.of(Request.of("DEL", copy)));
     }
 
     private void compareValue(String key) throws Mismatch {

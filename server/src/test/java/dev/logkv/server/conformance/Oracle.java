@@ -50,6 +50,8 @@ final class Oracle {
                             || !request.has("SET")
                             || request.words().stream().noneMatch(word -> word.matches("-\\d{19}"));
 
+            // Redis adds the time to live without checking for overflow.
+            case "RESTORE" -> request.integer(2) < Long.MAX_VALUE / 2;
             case "BLMPOP", "BZMPOP" -> isPlainTimeout(request.word(1));
             case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX" ->
                     isPlainTimeout(request.words().getLast());
@@ -148,7 +150,7 @@ final class Oracle {
             case "TTL", "HTTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
             case "PTTL", "HPTTL" -> sameShape && areClose(redis, logkv, 1000 * SKEW_SECONDS_MAX);
             case "XINFO", "XPENDING" -> sameShape && agreeButForTimes(redis, logkv);
-            case "OBJECT", "MEMORY" -> sameShape; // the values describe internals
+            case "OBJECT", "MEMORY", "DUMP" -> sameShape; // the values describe internals
             case "SORT", "SORT_RO" ->
                     sortsInAnyOrder(request, probe)
                             && sameShape

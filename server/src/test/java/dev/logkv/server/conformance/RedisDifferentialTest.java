@@ -82,10 +82,11 @@ class RedisDifferentialTest {
                 LogKVServer server = serve(store);
                 var client = new RespClient(server.address())) {
             assertThat(dataCommands(client.send("COMMAND").readTree()))
-                    .as("data commands, each of which needs a line in commands.txt")
+                    .as("data commands, which need a line in commands.txt or a longer run")
                     .contains("get", "object|encoding")
                     .filteredOn(name -> !workload.leavesOut(name))
-                    .isSubsetOf(succeeded);
+                    .filteredOn(name -> !succeeded.contains(name))
+                    .isEmpty();
             deleteEachKey(client);
             assertThat(List.of("redis.keys", "redis.elements", "redis.scores", "redis.expiry"))
                     .as("buckets after the deletion of each key")
