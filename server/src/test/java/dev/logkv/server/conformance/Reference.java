@@ -46,6 +46,12 @@ enum Reference {
             case "XSETID" -> this == REDIS_7_0;
             // 7.2 truncates the index of a short list.
             case "LSET" -> this == REDIS_7_0 || request.integer(2) == (int) request.integer(2);
+            // 7.2 refuses a timeout whose end overflows.
+            case "XREAD", "XREADGROUP" ->
+                    this == REDIS_7_0 || !request.toString().matches("(?i).*BLOCK 9\\d{18}.*");
+            // 8.8 deletes the key for a time in the past, instead of letting it expire.
+            case "SET" ->
+                    this != REDIS_8_8 || !request.toString().matches("(?i).*PXAT \\d{1,12}\\b.*");
             default -> true;
         };
     }
