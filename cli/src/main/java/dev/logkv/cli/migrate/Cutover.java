@@ -160,7 +160,10 @@ final class Cutover {
                 from.isListComplete() && to.isListComplete() ? databases : Set.<Integer>of()) {
             long uncertain = from.expiringHashCount(database) + to.expiringHashCount(database);
             long expected = from.lastingCount(database);
-            long actual = to.lastingCount(database);
+            long actual =
+                    topology.masters().size() > 1 && to.isLogKV()
+                            ? nearestPossibleCount(to, database, expected)
+                            : to.lastingCount(database);
             if (Math.abs(expected - actual) > uncertain) {
                 differences.put(
                         database,
@@ -174,6 +177,16 @@ final class Cutover {
             throw new Outage("a master of the target has changed", null);
         }
         return differences;
+    }
+
+    /**
+     * A LogKV node's {@code INFO} includes the shards that it follows. Only {@code DBSIZE} adds up,
+     * so the number of keys without a deadline is known within bounds.
+     */
+    private long nearestPossibleCount(Inventory to, int database, long expected) {
+        long expiringMax = to.expiringCount(database);
+        long all = target.select(database) ? to.keyCount() : 0;
+        return Math.clamp(expected, all - expiringMax, all);
     }
 
     private void resume() {

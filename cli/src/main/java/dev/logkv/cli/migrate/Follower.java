@@ -93,6 +93,7 @@ final class Follower {
         source.run(
                         List.of(
                                 Request.keyless("COMMAND", "INFO", "SET"),
+                                Request.keyless("SELECT", 0),
                                 Request.keyless("MULTI"),
                                 Request.of("DUMP", new byte[] {1}),
                                 Request.keyless("EXEC")),

@@ -75,7 +75,7 @@ class RedisFollowTest {
         Server source =
                 master().run(
                                 "SET flushed v",
-                                "ACL SETUSER mover on nopass ~* +@read +@connection +@transaction +info +time +psync +replconf +client");
+                                "ACL SETUSER mover on nopass ~* +@read +@connection +@transaction +select +info +time +psync +replconf +client");
         boolean hasFunctions = source.text("ACL SETUSER mover +function|list").equals("OK");
         source.call("FUNCTION", "LOAD", Samples.library("old"));
         Server target = servers.logkvWithScripts();
