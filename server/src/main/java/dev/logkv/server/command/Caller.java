@@ -21,6 +21,14 @@ public interface Caller {
     /** Returns whether its script called the command. */
     boolean isInScript();
 
+    /**
+     * Returns whether replies may have the fields that Redis 7.2 added, on which older libraries
+     * fail. A library proves that with {@code CLIENT SETINFO}, which is as new.
+     */
+    default boolean knowsRedis72() {
+        return false;
+    }
+
     /** Returns whether a blocking pop must be undone if its reply is lost in a failover. */
     default boolean wantsReceipt() {
         return false;

@@ -25,4 +25,9 @@ public interface ClientCaller extends Caller {
         User user = client().session().user();
         return user != null && user.maySeeBucket(bucket);
     }
+
+    @Override
+    default boolean knowsRedis72() {
+        return client().session().libraryName().length > 0 && !isInScript();
+    }
 }

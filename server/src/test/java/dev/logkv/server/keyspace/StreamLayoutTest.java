@@ -68,8 +68,7 @@ class StreamLayoutTest {
             String pending = "[[650-0, " + LONG + ", :10, :5]]";
             assertThat(client.run("XPENDING s g - + 9")).isEqualTo(pending);
             assertThat(client.run("XPENDING s g - + 9 " + LONG)).isEqualTo(pending);
-            assertThat(client.run("XINFO CONSUMERS s g"))
-                    .endsWith("pending, :1, idle, :1, inactive, :1]]");
+            assertThat(client.run("XINFO CONSUMERS s g")).endsWith("pending, :1, idle, :1]]");
 
             assertThat(client.run("XREADGROUP GROUP g new COUNT 1 STREAMS s >"))
                     .isEqualTo("[[s, [[701-0, [f, 701]]]]]");

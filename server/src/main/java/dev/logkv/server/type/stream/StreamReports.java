@@ -116,10 +116,12 @@ final class StreamReports {
         reply.array(consumers.count());
         consumers.forEach(
                 consumer -> {
-                    reply.map(5);
+                    reply.map(call.caller().knowsRedis72() ? 5 : 4);
                     name(consumers.name(consumer.number()));
                     field("seen-time", consumer.seenMillis());
-                    field("active-time", consumer.activeMillis());
+                    if (call.caller().knowsRedis72()) {
+                        field("active-time", consumer.activeMillis());
+                    }
                     field("pel-count", consumer.pendingCount());
                     pending(
                             visitor ->
@@ -174,16 +176,18 @@ final class StreamReports {
         reply.array(consumers.count());
         consumers.forEach(
                 consumer -> {
-                    reply.map(4);
+                    reply.map(call.caller().knowsRedis72() ? 4 : 3);
                     name(consumers.name(consumer.number()));
                     field("pending", consumer.pendingCount());
                     field("idle", Math.max(0, call.now() - consumer.seenMillis()));
-                    long active = consumer.activeMillis();
-                    field(
-                            "inactive",
-                            active == StreamConsumers.NEVER
-                                    ? -1
-                                    : Math.max(0, call.now() - active));
+                    if (call.caller().knowsRedis72()) {
+                        long active = consumer.activeMillis();
+                        field(
+                                "inactive",
+                                active == StreamConsumers.NEVER
+                                        ? -1
+                                        : Math.max(0, call.now() - active));
+                    }
                 });
     }
 

@@ -34,7 +34,7 @@ class StreamGroupsTest {
                 XAUTOCLAIM s g b 100 0 COUNT 2 JUSTID => [4-0, [3-0], [2-0]]
                 XCLAIM s g a 0 4 IDLE 7 RETRYCOUNT 9 JUSTID => [4-0]
                 XPENDING s g - + 9 => [[1-0, b, :0, :2], [3-0, b, :0, :1], [4-0, a, :7, :9]]
-                XINFO CONSUMERS s g => [[name, a, pending, :1, idle, :0, inactive, :0], [name, b, pending, :2, idle, :0, inactive, :0]]
+                XINFO CONSUMERS s g => [[name, a, pending, :1, idle, :0], [name, b, pending, :2, idle, :0]]
                 XCLAIM s g a 0 4 IDLE => -ERR Unrecognized XCLAIM option 'IDLE'
                 XAUTOCLAIM s x a 0 0 => -NOGROUP No such key 's' or consumer group 'x'
                 """);
@@ -44,6 +44,7 @@ class StreamGroupsTest {
     void consumer_thatGetsNothing_isSeenButNotActive() {
         server.run("XGROUP CREATE s g 0 MKSTREAM");
         RespClient blocked = server.block("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        server.run("CLIENT SETINFO lib-name test");
         server.expect("XINFO CONSUMERS s g", "[[name, c, pending, :0, idle, :0, inactive, :-1]]");
         addAll(server, "s", 1);
         blocked.read();
@@ -114,7 +115,7 @@ class StreamGroupsTest {
                         max-deleted-entry-id, 0-0, entries-added, :1, recorded-first-entry-id, 1-0, \
                         entries, [[1-0, [f, 1]]], groups, [[name, G, last-delivered-id, 1-0, \
                         entries-read, :1, lag, :0, pel-count, :1, pending, [[1-0, C, :NOW, :1]], \
-                        consumers, [[name, C, seen-time, :NOW, active-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]""");
+                        consumers, [[name, C, seen-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]""");
         assertThat(client.call("XGROUP", "DESTROY", "s", group + "x")).isEqualTo(":0");
         assertThat(client.call("XGROUP", "DESTROY", "s", group)).isEqualTo(":1");
         assertThat(server.elements()).isEqualTo(1);
