@@ -57,7 +57,7 @@ final class Cutover {
             converge(reconciler);
             long startNanos = Pace.REAL.nanos();
             boolean wasIdle =
-                    pause == null || target.report.hasProblems()
+                    (pause == null || target.report.hasProblems())
                             ? verifyUnpaused(reconciler, replayer)
                             : verifyPaused(reconciler, replayer, pause);
             target.report.following =

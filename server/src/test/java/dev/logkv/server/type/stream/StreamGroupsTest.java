@@ -53,6 +53,7 @@ class StreamGroupsTest {
         server.advance(7); // too soon for another write
         server.expect("XREADGROUP GROUP g c STREAMS s >", "*nil");
         server.restart();
+        server.run("CLIENT SETINFO lib-name test");
         server.expect("XINFO CONSUMERS s g", "[[name, c, pending, :1, idle, :7, inactive, :507]]");
     }
 
