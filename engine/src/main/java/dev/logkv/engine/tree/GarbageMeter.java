@@ -23,6 +23,9 @@ public final class GarbageMeter {
     /** The same for the live bytes, which would include what an ignored memtable deletes. */
     private static final int LIVE_MEMTABLES_MAX = 64;
 
+    /** Bounds the time of one measurement of the live bytes. */
+    private static final int LIVE_CALLS_MAX = 64;
+
     private final ReadState state;
     private final Snapshots snapshots;
     private final Scheduler scheduler;
@@ -81,7 +84,11 @@ public final class GarbageMeter {
                                 LIVE_MEMTABLES_MAX,
                                 new long[] {state.visibleSequence()},
                                 nowMillis);
-                Garbage garbage = liveSurvey.measure(subject, scheduler.millis(), true, progress);
+                Garbage garbage;
+                int calls = 0;
+                do { // a large store takes several calls, each of which measures some tables
+                    garbage = liveSurvey.measure(subject, scheduler.millis(), true, progress);
+                } while (!garbage.isCurrent() && ++calls < LIVE_CALLS_MAX);
                 return Math.max(0, stored - garbage.reclaimableBytes(version));
             } finally {
                 state.unpin(view);

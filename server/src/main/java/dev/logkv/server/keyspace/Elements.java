@@ -73,14 +73,15 @@ public final class Elements {
     }
 
     /**
-     * Estimates the disk space, up to about a limit. Too many elements to read count as the limit.
+     * Estimates the disk space, up to about a limit. If the elements are too many to read, it
+     * extrapolates to their probable count.
      */
-    long diskBytes(long bytesMax) {
+    long diskBytes(long bytesMax, long probableCount) {
         long bytes = 0;
         try (Scan scan = bucket.scan(Range.prefix(prefix))) {
             for (int count = 0; bytes < bytesMax && scan.next(); count++) {
                 if (count == MEASURED_MAX) {
-                    return bytesMax;
+                    return Math.min(bytesMax, bytes / count * Math.max(count, probableCount));
                 }
                 bytes += bucket.valueLength(scan.key()) + scan.key().length + ENTRY_OVERHEAD_BYTES;
             }

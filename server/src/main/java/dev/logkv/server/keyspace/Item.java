@@ -336,7 +336,7 @@ public final class Item {
         bytes += deadline == NO_DEADLINE ? 0 : keyBytes + Long.BYTES;
         if (!isInline()) {
             for (String bucket : elementBuckets()) {
-                bytes += elementsIn(bucket).diskBytes(bytesMax - bytes);
+                bytes += elementsIn(bucket).diskBytes(bytesMax - bytes, size);
             }
         }
         return bytes;

@@ -112,7 +112,16 @@ final class Evictor {
 
     /** Returns whether a commit that finds no room should wait for it in the store. */
     boolean expectsRoomFor(long bytes) {
-        return bytes <= bytesMax / COMMIT_PART && System.nanoTime() - roomNanos < PATIENCE_NANOS;
+        return bytes <= bytesMax / COMMIT_PART
+                && System.nanoTime() - roomNanos < PATIENCE_NANOS
+                && (bytes <= ROOM_BYTES_MAX || compactionsFree(bytes));
+    }
+
+    /** They free only this store's garbage, which is no help if a disk is full of other data. */
+    private boolean compactionsFree(long bytes) {
+        long stored = SpaceSurvey.storedBytes(store.stats());
+        return stored > bytesMax / SpaceSurvey.LIVE_PART
+                && store.headroomBytes() + stored - liveBytes > bytes;
     }
 
     /** Returns for how long writers should be held back; usually 0. */

@@ -11,7 +11,7 @@ import java.util.List;
  * A measurement of a bounded store, with the keys that it should lose.
  *
  * @param storedBytes the live data and the garbage; 0 unless the store is starved
- * @param isFull whether the live data exceeds its limit, and no key may be evicted
+ * @param isFull whether the live data must shrink, and no key may be evicted
  * @param isShort whether the victims are too few, and another survey would find more
  */
 record SpaceSurvey(
@@ -40,14 +40,16 @@ record SpaceSurvey(
         long live = store.liveBytes();
         long stored = isStarved ? storedBytes(store.stats()) : 0;
         long excess = live - store.diskBytesMax() / LIVE_PART;
-        long relief = store.diskBytesMax() / STARVED_PART;
+        // The disk may be far smaller than the bound.
+        long relief = Math.min(store.diskBytesMax(), LIVE_PART * stored) / STARVED_PART;
         // The room may be missing on another replica, whose garbage is unknown here.
-        boolean lacksRoom = isStarved && store.headroomBytes() < relief;
+        boolean lacksRoom =
+                isStarved && store.headroomBytes() < store.diskBytesMax() / STARVED_PART;
         long wanted = lacksRoom && stored - live < relief ? Math.max(excess, relief) : excess;
         try {
             long keys = keyspace.countKeys(false);
             if (wanted <= 0 || !search.hasCandidates(keyspace)) {
-                return new SpaceSurvey(live, stored, keys, List.of(), excess > 0, false);
+                return new SpaceSurvey(live, stored, keys, List.of(), wanted > 0, false);
             }
             List<Victim> victims = search.find(keyspace, wanted);
             boolean isShort = victims.stream().mapToLong(Victim::bytes).sum() < wanted;
@@ -57,7 +59,7 @@ record SpaceSurvey(
         }
     }
 
-    private static long storedBytes(Stats stats) {
+    static long storedBytes(Stats stats) {
         Stats.TreeStats tree = stats.tree();
         return stats.logBytes() + tree.bytes() + tree.valueBytes() + tree.releasableBytes();
     }

@@ -55,8 +55,10 @@ class StatusPageTest {
                 var client = new RespClient(moved.address())) {
             Path elsewhere = Files.move(data, parent.resolve("elsewhere"));
 
-            assertThat(client.runUntil("INFO", reply -> !reply.contains("store_headroom_bytes")))
-                    .contains("aof_last_write_status:err");
+            assertThat(
+                            client.runUntil(
+                                    "INFO", reply -> reply.contains("aof_last_write_status:err")))
+                    .contains("# Store");
             assertThat(Http.get(moved, "/health")).startsWith("HTTP/1.1 503");
             assertThat(status(moved).get("problems").toString()).contains("was moved");
             Files.move(elsewhere, data);

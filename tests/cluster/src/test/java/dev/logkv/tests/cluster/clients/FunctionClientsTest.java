@@ -40,7 +40,7 @@ class FunctionClientsTest {
         List<String> keys = SharedCluster.keys("k");
 
         try (var jedis = RedisClusterClient.builder().nodes(Set.of(seed)).build()) {
-            assertThat(jedis.functionLoad(LIBRARY.formatted("first"))).isEqualTo("lib");
+            assertThat(jedis.functionLoad(LIBRARY.replace("%s", "first"))).isEqualTo("lib");
             assertThat(keys)
                     .map(key -> jedis.fcall("f", List.of(key), List.of()))
                     .containsOnly("first");
@@ -57,7 +57,7 @@ class FunctionClientsTest {
                                     "FUNCTION",
                                     "LOAD",
                                     "REPLACE",
-                                    LIBRARY.formatted("second"))
+                                    LIBRARY.replace("%s", "second"))
                             .redirectErrorStream(true)
                             .redirectOutput(cluster.logs().resolve("redis-cli.log").toFile())
                             .start();
