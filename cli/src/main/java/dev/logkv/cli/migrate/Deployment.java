@@ -197,7 +197,7 @@ final class Deployment implements AutoCloseable {
 
     /** Waits for all nodes even if one fails, so that a retry does not overtake their writes. */
     private List<Reply> receive(Map<Endpoint, List<Request>> parts, @Nullable Pager pager) {
-        long bytesMax = pager == null ? Pager.ELEMENT_BYTES_MAX : pager.bytesMax();
+        long bytesMax = pager == null ? ElementLimit.BYTES_MAX : pager.bytesMax();
         long bytes = 0;
         List<Reply> replies = new ArrayList<>();
         Outage outage = null;
@@ -249,7 +249,7 @@ final class Deployment implements AutoCloseable {
                                 Stream.of(Request.keyless("CLIENT", "INFO")))
                         .toList();
         node.send(requests);
-        Reply info = node.receive(requests.size(), Pager.ELEMENT_BYTES_MAX).getLast();
+        Reply info = node.receive(requests.size(), ElementLimit.BYTES_MAX).getLast();
         Matcher client = CLIENT.matcher(info.refusal() == null ? info.text() : "");
         if (client.lookingAt()) {
             fences.put(

@@ -62,7 +62,7 @@ final class HashVerifier {
                     target.progress.advance(0);
                 });
         // The source's scan may repeat a field.
-        return actualCount[0] > expectedCount ? KeyVerifier.CONTENT : null;
+        return actualCount[0] > expectedCount ? Report.CONTENT_DIFFERS : null;
     }
 
     private void lookUp(Page page) {
@@ -82,7 +82,7 @@ final class HashVerifier {
             expectedCount++;
             if (values.get(i).isNull()
                     || !Arrays.equals(values.get(i).bytes(), page.items().get(2 * i + 1))) {
-                difference = KeyVerifier.CONTENT;
+                difference = Report.CONTENT_DIFFERS;
             } else if (replies.getFirst().at(i).number() != deadline) {
                 difference = "a field's deadline differs";
             }

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Compares one database of the source and the target. */
 final class KeyVerifier {
 
-    static final String CONTENT = "the content differs";
-
     private record Pair(Head source, Head target) {}
 
     private final Job job;
@@ -111,7 +109,7 @@ final class KeyVerifier {
         if (isEqual) {
             return null;
         }
-        return fieldsExpire ? fieldDifference(name) : CONTENT;
+        return fieldsExpire ? fieldDifference(name) : Report.CONTENT_DIFFERS;
     }
 
     private @Nullable String fieldDifference(byte[] name) {

@@ -84,7 +84,7 @@ final class Node implements AutoCloseable {
         }
         send(List.of(request.add(Objects.requireNonNullElse(login.password, ""))));
         // The server's text is not shown: the error for an unknown command repeats its arguments.
-        if (receive(1, Pager.ELEMENT_BYTES_MAX).getFirst().refusal() != null) {
+        if (receive(1, ElementLimit.BYTES_MAX).getFirst().refusal() != null) {
             throw CommandFailure.unusable(
                     name
                             + " refuses the user or the password; check "
@@ -97,7 +97,7 @@ final class Node implements AutoCloseable {
     void select(int index) {
         if (index != database) {
             send(List.of(Request.keyless("SELECT", index)));
-            receive(1, Pager.ELEMENT_BYTES_MAX).getFirst().check();
+            receive(1, ElementLimit.BYTES_MAX).getFirst().check();
             database = index;
         }
     }
@@ -191,7 +191,7 @@ final class Node implements AutoCloseable {
     private static Refusal tooLarge() {
         return new Refusal(
                 "an element needs a reply of more than %s, a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
-                        .formatted(Humanize.bytes(Pager.ELEMENT_BYTES_MAX)),
+                        .formatted(Humanize.bytes(ElementLimit.BYTES_MAX)),
                 true);
     }
 

@@ -9,9 +9,6 @@ import java.util.function.IntFunction;
  */
 final class Pager {
 
-    /** The limit for a page of one element. Verification holds it twice. */
-    static final long ELEMENT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
-
     private static final long PAGE_BYTES = 512 << 10;
 
     /** Tiny elements take about four times as much heap as they do in a reply. */
@@ -55,7 +52,7 @@ final class Pager {
     }
 
     long bytesMax() {
-        return count == 1 ? ELEMENT_BYTES_MAX : PAGE_BYTES_MAX;
+        return count == 1 ? ElementLimit.BYTES_MAX : PAGE_BYTES_MAX;
     }
 
     /** Records the size of a pipeline's replies. */

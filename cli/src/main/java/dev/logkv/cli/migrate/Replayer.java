@@ -65,7 +65,7 @@ final class Replayer {
         long reportedNanos = Pace.REAL.nanos();
         try {
             while (offset() < offset) {
-                apply(Replicated.read(input, Pager.ELEMENT_BYTES_MAX));
+                apply(Replicated.read(input, ElementLimit.BYTES_MAX));
             }
         } catch (IOException e) {
             throw Spool.failure(e);

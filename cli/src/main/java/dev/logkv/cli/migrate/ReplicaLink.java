@@ -231,7 +231,7 @@ final class ReplicaLink implements AutoCloseable {
                 List.of(
                         Request.keyless("REPLCONF", "capa", "eof", "capa", "psync2"),
                         Request.keyless("REPLCONF", "version", "255.0.0")));
-        Refusal refusal = link.receive(2, Pager.ELEMENT_BYTES_MAX).getFirst().refusal();
+        Refusal refusal = link.receive(2, ElementLimit.BYTES_MAX).getFirst().refusal();
         if (refusal != null) {
             throw noReplicas(refusal);
         }

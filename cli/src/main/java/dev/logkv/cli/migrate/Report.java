@@ -17,6 +17,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** The result of a migration. Every problem is printed at once, and only the first are kept. */
 final class Report {
+    static final String CONTENT_DIFFERS = "the content differs";
 
     /** The kinds of problems. Their names are in the JSON output. */
     enum Kind {

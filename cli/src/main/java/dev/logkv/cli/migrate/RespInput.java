@@ -68,7 +68,7 @@ final class RespInput {
 
     /** Reads the content of a string, and the line end after it. */
     byte[] string(long length) throws IOException {
-        Snapshot.checkSize(length);
+        ElementLimit.check(length);
         if (length >>> 31 != 0) {
             throw unexpected("$" + length);
         }

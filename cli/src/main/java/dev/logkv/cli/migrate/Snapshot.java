@@ -1,7 +1,6 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.server.rdb.RdbElements;
@@ -55,15 +54,6 @@ final class Snapshot {
         }
     }
 
-    /** Fails for an element that is too large to be held in memory. */
-    static void checkSize(long bytes) {
-        if (bytes > Pager.ELEMENT_BYTES_MAX) {
-            throw CommandFailure.unusable(
-                    "the source has an element of %s, more than a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
-                            .formatted(Humanize.bytes(bytes)));
-        }
-    }
-
     long keyCount() {
         return keyCount;
     }
@@ -112,11 +102,11 @@ final class Snapshot {
             }
             case RdbFile.Library(byte[] code) -> {
                 libraryBytes += code.length + 32L;
-                checkSize(libraryBytes);
+                ElementLimit.check(libraryBytes);
                 libraries.add(code);
             }
             case RdbFile.ModuleState module -> {
-                checkSize(128L * modules.size());
+                ElementLimit.check(128L * modules.size());
                 modules.add(module);
             }
             case RdbFile.Property(String name, String value) ->
@@ -201,6 +191,6 @@ final class Snapshot {
         position = 0;
         progress.measure(() -> position);
         progress.begin(phase, keys);
-        return new RdbFile(content, Snapshot::checkSize);
+        return new RdbFile(content, ElementLimit::check);
     }
 }

@@ -130,7 +130,7 @@ final class SourceProbe implements AutoCloseable {
                         : MemorySegment.ofArray(dump.bytes());
         try {
             RdbException.require(Payloads.isIntact(payload), "its checksum is wrong");
-            RdbValue value = Payloads.value(payload, Snapshot::checkSize);
+            RdbValue value = Payloads.value(payload, ElementLimit::check);
             return value instanceof RdbElements elements && elements.isVoid() ? null : value;
         } catch (RdbException e) {
             throw CommandFailure.unusable(

@@ -156,7 +156,7 @@ final class StateVerifier {
                                     && hash.hasDeadlines()
                                     && target.hasFieldDeadlines
                             ? compareExpiringHash(key.name(), hash)
-                            : KeyVerifier.CONTENT;
+                            : Report.CONTENT_DIFFERS;
                 });
     }
 

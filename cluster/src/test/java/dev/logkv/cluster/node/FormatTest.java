@@ -276,8 +276,8 @@ class FormatTest {
     void entry_ofALaterVersionOrKind_isRefused() {
         assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("02 04"))))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class);
-        assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("01 05"))))
-                .hasMessageContaining("unknown kind 5");
+        assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("01 06"))))
+                .hasMessageContaining("unknown kind 6");
     }
 
     private static <T> void assertRecord(

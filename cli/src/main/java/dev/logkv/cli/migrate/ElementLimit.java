@@ -1,0 +1,21 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+
+/** The size of the largest element that a migration holds in memory. */
+final class ElementLimit {
+    /** The limit for a page of one element. Verification holds it twice. */
+    static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+
+    private ElementLimit() {}
+
+    /** Fails for an element that is too large to be held in memory. */
+    static void check(long bytes) {
+        if (bytes > BYTES_MAX) {
+            throw CommandFailure.unusable(
+                    "the source has an element of %s, more than a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
+                            .formatted(Humanize.bytes(bytes)));
+        }
+    }
+}
