@@ -61,6 +61,9 @@ class RankTest {
     @Test
     void rank_afterTheFirstQuery_readsFewEntries() {
         add(6000, 1_000_000);
+        // No query builds the tree during a write stall, whose end a write awaits.
+        server.store().flush();
+        server.expect("ZREM z absent", ":0");
         server.expect("ZRANK z " + name(2900), ":2900");
 
         var overlay = new Overlay(server.store(), Long.MAX_VALUE);
