@@ -18,6 +18,7 @@ import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -389,9 +390,9 @@ public final class Lane implements Owner {
     private void beginRound(long clockMillis) {
         dispatcher.beginRound();
         keyspace.beginRound(backend.beginRound(clockMillis, this::distrustData));
-        keyspace.setAllowsAllDatabases(
-                cluster == null || Keyspace.databasesOf(cluster.topology()) > 1);
-        keyspace.setMayRaiseLayout(cluster == null || cluster.topology().format() >= 2);
+        Topology topology = cluster == null ? null : cluster.topology();
+        keyspace.setAllowsAllDatabases(topology == null || Keyspace.databasesOf(topology) > 1);
+        keyspace.setMayRaiseLayout(topology == null || topology.format() >= 2);
         dispatcher.updateExpiry();
         if (isFollower()) {
             keyspace.overlay().isolateRound(); // replication changes the store meanwhile

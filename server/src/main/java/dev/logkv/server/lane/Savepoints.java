@@ -213,8 +213,7 @@ final class Savepoints {
     private boolean shouldSpill(Command command) {
         return keyspace.overlay().hasOverflowed()
                 && keyspace.mayRaiseLayout()
-                && command.scope() == Scope.KEY
-                && !command.has(Flag.RUNS_SCRIPT);
+                && command.usesOnlyItsCall();
     }
 
     private void count(Execution execution, Call call, long startNanos) {

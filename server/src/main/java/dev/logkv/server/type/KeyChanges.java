@@ -36,4 +36,14 @@ public final class KeyChanges {
         item.notify('g', "persist");
         return true;
     }
+
+    /** Gives a key the value of a {@linkplain Item#draft draft}, or deletes it if that is empty. */
+    public static void replace(Item destination, Item draft, String event) {
+        if (draft.exists()) {
+            destination.install(draft);
+            destination.save(event);
+        } else {
+            delete(destination);
+        }
+    }
 }

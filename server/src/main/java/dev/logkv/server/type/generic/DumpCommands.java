@@ -15,6 +15,7 @@ import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbStream;
 import dev.logkv.server.rdb.RdbValue;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.type.TimeForm;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.stream.StreamPayloads;
 import java.lang.foreign.MemorySegment;
@@ -82,7 +83,7 @@ public final class DumpCommands {
             throw new CommandException("ERR Invalid TTL value, must be >= 0");
         }
         if (ttl > Long.MAX_VALUE - base) {
-            throw new CommandException("ERR invalid expire time in 'restore' command");
+            throw TimeForm.invalid(call);
         }
         return ttl == 0 ? Item.NO_DEADLINE : base + ttl;
     }

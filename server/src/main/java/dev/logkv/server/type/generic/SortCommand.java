@@ -225,13 +225,7 @@ final class SortCommand {
                         list.push(
                                 ListEnd.RIGHT,
                                 List.of(Objects.requireNonNullElse(value, Bytes.EMPTY))));
-        Item target = call.database().item(name);
-        if (draft.exists()) {
-            target.install(draft);
-            target.save("sortstore");
-        } else {
-            KeyChanges.delete(target);
-        }
+        KeyChanges.replace(call.database().item(name), draft, "sortstore");
         call.reply().integer(draft.size());
     }
 

@@ -69,8 +69,7 @@ final class ValuePayloads {
     }
 
     private static void dumpHash(HashValue hash, PayloadWriter out) {
-        long earliest =
-                hash.item().hasFieldDeadlines() ? hash.earliestDeadline() : Item.NO_DEADLINE;
+        long earliest = hash.earliestDeadline();
         if (earliest == Item.NO_DEADLINE) {
             out.begin(Shape.HASH, hash.size());
         } else {

@@ -10,7 +10,7 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.type.zset.ScoreTable;
+import dev.logkv.server.type.zset.SortedSetValue;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -50,7 +50,7 @@ public final class GeoCommands {
         double[] scores = new double[(call.count() - first) / 3];
         Arrays.setAll(scores, i -> Geohash.score(Point.parse(call, first + 3 * i)));
         Item item = call.item(1, Type.ZSET);
-        var index = new ScoreTable(item);
+        var index = new SortedSetValue(item);
         long before = index.size();
         long changed = 0;
         for (int i = 0; i < scores.length; i++) {
@@ -59,11 +59,7 @@ public final class GeoCommands {
             if (old == scores[i] || words.contains(Double.isNaN(old) ? "XX" : "NX")) {
                 continue;
             }
-            if (Double.isNaN(old)) {
-                index.add(member, scores[i]);
-            } else {
-                index.move(member, old, scores[i]);
-            }
+            index.put(member, old, scores[i]);
             changed++;
         }
         if (changed > 0) {
@@ -95,7 +91,7 @@ public final class GeoCommands {
     }
 
     private static void replyEach(Call call, Consumer<Point> present, Runnable absent) {
-        var index = new ScoreTable(call.item(1, Type.ZSET));
+        var index = new SortedSetValue(call.item(1, Type.ZSET));
         call.reply().array(call.count() - 2L);
         for (byte[] member : call.arguments(2)) {
             double score = index.score(member);
@@ -112,7 +108,7 @@ public final class GeoCommands {
             throw CommandException.syntax();
         }
         Unit unit = call.count() == 5 ? Unit.parse(call, 4) : Unit.M;
-        var index = new ScoreTable(call.item(1, Type.ZSET));
+        var index = new SortedSetValue(call.item(1, Type.ZSET));
         double from = index.score(call.argument(2));
         double to = index.score(call.argument(3));
         if (Double.isNaN(from) || Double.isNaN(to)) {

@@ -1,7 +1,7 @@
 package dev.logkv.server.type.geo;
 
 import dev.logkv.server.command.Call;
-import dev.logkv.server.type.zset.ScoreTable;
+import dev.logkv.server.type.zset.SortedSetValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -34,13 +34,13 @@ final class Search {
     /** Each pass of {@link #select} finds this many bits of a key. */
     private static final int DIGIT_BITS = 16;
 
-    private final ScoreTable index;
+    private final SortedSetValue index;
     private final Point center;
     private final Shape shape;
     private final long hitsMax;
 
     /** Prepares a search that ignores all hits after some number. */
-    Search(ScoreTable index, Point center, Shape shape, long hitsMax) {
+    Search(SortedSetValue index, Point center, Shape shape, long hitsMax) {
         this.index = index;
         this.center = center;
         this.shape = shape;
@@ -50,7 +50,7 @@ final class Search {
     /** Visits the hits in the order of the scan, and returns their number. */
     long forEach(Consumer<Hit> visitor) {
         long[] count = {0};
-        ScoreTable.Visitor filter =
+        SortedSetValue.Visitor filter =
                 (member, score) -> {
                     double meters = shape.distanceWithin(center, Geohash.point(score));
                     if (!Double.isNaN(meters)) {
@@ -59,7 +59,7 @@ final class Search {
                     return count[0] < hitsMax;
                 };
         for (Cover.Scores scores : Cover.of(center, shape)) {
-            if (!index.scan((double) scores.from(), (double) scores.to(), filter)) {
+            if (!index.forEachBetween((double) scores.from(), (double) scores.to(), filter)) {
                 break;
             }
         }

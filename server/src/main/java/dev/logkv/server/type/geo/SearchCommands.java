@@ -13,7 +13,7 @@ import dev.logkv.server.type.geo.Search.Order;
 import dev.logkv.server.type.geo.SearchOptions.Detail;
 import dev.logkv.server.type.geo.SearchOptions.Form;
 import dev.logkv.server.type.member.MemberCommands;
-import dev.logkv.server.type.zset.ScoreTable;
+import dev.logkv.server.type.zset.SortedSetValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -82,7 +82,7 @@ final class SearchCommands {
                     call,
                     call.header(options.destination()),
                     form == Form.KEYWORDS ? "geosearchstore" : "georadiusstore",
-                    draft -> fill(call, options, new ScoreTable(draft)));
+                    draft -> fill(call, options, new SortedSetValue(draft)));
         } else if (order == null) {
             reply.countedArray(() -> options.search().forEach(hit -> write(reply, options, hit)));
         } else {
@@ -92,7 +92,7 @@ final class SearchCommands {
         }
     }
 
-    private static void fill(Call call, SearchOptions options, ScoreTable result) {
+    private static void fill(Call call, SearchOptions options, SortedSetValue result) {
         Consumer<Hit> adder =
                 hit ->
                         result.add(

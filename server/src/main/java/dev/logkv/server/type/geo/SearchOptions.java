@@ -7,7 +7,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.geo.Search.Order;
-import dev.logkv.server.type.zset.ScoreTable;
+import dev.logkv.server.type.zset.SortedSetValue;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -33,7 +33,7 @@ final class SearchOptions {
     }
 
     private final Call call;
-    private final ScoreTable index;
+    private final SortedSetValue index;
     private final Set<Detail> details = EnumSet.noneOf(Detail.class);
 
     /** The keywords that have given the center and the shape. */
@@ -60,7 +60,7 @@ final class SearchOptions {
         this.call = call;
         destination = form == Form.KEYWORDS && call.command().has(Flag.WRITE) ? 1 : 0;
         next = destination + 1;
-        index = new ScoreTable(call.item(take(1), Type.ZSET));
+        index = new SortedSetValue(call.item(take(1), Type.ZSET));
         if (form == Form.AROUND_MEMBER && index.size() == 0) {
             take(3);
         } else if (form != Form.KEYWORDS) {

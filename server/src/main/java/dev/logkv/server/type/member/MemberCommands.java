@@ -71,12 +71,7 @@ public final class MemberCommands {
     public static void store(Call call, Item destination, String event, Consumer<Item> builder) {
         Item draft = destination.draft();
         builder.accept(draft);
-        if (draft.exists()) {
-            destination.install(draft);
-            destination.save(event);
-        } else {
-            KeyChanges.delete(destination);
-        }
+        KeyChanges.replace(destination, draft, event);
         call.reply().integer(draft.size());
     }
 

@@ -70,13 +70,8 @@ final class BitopCommand {
                 result.write(from, Arrays.copyOf(page, Math.min(PAGE_BYTES, end - from)));
             }
         }
-        if (longest == 0) {
-            KeyChanges.delete(target);
-        } else {
-            result.extend(longest);
-            target.install(draft);
-            target.save("set");
-        }
+        result.extend(longest);
+        KeyChanges.replace(target, draft, "set");
         call.reply().integer(longest);
     }
 

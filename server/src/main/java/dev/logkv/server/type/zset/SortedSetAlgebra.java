@@ -148,11 +148,7 @@ final class SortedSetAlgebra {
 
     private void merge(SortedSetValue result, byte[] member, double score) {
         double old = result.score(member);
-        if (Double.isNaN(old)) {
-            result.add(member, score);
-        } else {
-            result.move(member, old, aggregate.applyAsDouble(old, score));
-        }
+        result.put(member, old, Double.isNaN(old) ? score : aggregate.applyAsDouble(old, score));
     }
 
     private void count() {

@@ -112,11 +112,10 @@ public final class SortedSetCommands {
             if (Double.isNaN(score) || score == old) {
                 continue;
             }
+            set.put(member, old, score);
             if (Double.isNaN(old)) {
-                set.add(member, score);
                 added++;
             } else {
-                set.move(member, old, score);
                 moved++;
             }
         }

@@ -21,6 +21,13 @@ import java.util.function.Consumer;
  */
 public final class SortedSetValue extends MemberTable {
 
+    /** Receives members in the order of their scores. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Returns whether to continue. */
+        boolean visit(byte[] member, double score);
+    }
+
     /** A removal of up to this many members of a large set needs no second pass. */
     private static final int REMEMBERED_KEYS_MAX = 64;
 
@@ -35,7 +42,7 @@ public final class SortedSetValue extends MemberTable {
     }
 
     /** Returns a member's score, or NaN if it is absent. */
-    double score(byte[] member) {
+    public double score(byte[] member) {
         byte[] value = value(member);
         return value == null ? Double.NaN : decode(value);
     }
@@ -45,9 +52,11 @@ public final class SortedSetValue extends MemberTable {
         insert(member, encode(score));
     }
 
-    /** Changes the score of a member from the one that it has. */
-    void move(byte[] member, double oldScore, double newScore) {
-        if (item.isInline()) {
+    /** Sets the score of a member, given its current {@link #score}. */
+    public void put(byte[] member, double oldScore, double newScore) {
+        if (Double.isNaN(oldScore)) {
+            add(member, newScore);
+        } else if (item.isInline()) {
             remove(member);
             add(member, newScore);
         } else {
@@ -103,6 +112,21 @@ public final class SortedSetValue extends MemberTable {
         forEach(
                 Selection.all(reversed).slice(from, count),
                 scored -> visitor.accept(scored.member()));
+    }
+
+    /**
+     * Visits the members in a half-open range of scores. Returns false if the visitor has stopped.
+     */
+    public boolean forEachBetween(double from, double to, Visitor visitor) {
+        Selection range =
+                Selection.between(Bound.ofScore(from, false), Bound.ofScore(to, true), false);
+        try (ScoreCursor cursor = open(range)) {
+            Scored entry = cursor.next();
+            while (entry != null && visitor.visit(entry.member(), entry.score())) {
+                entry = cursor.next();
+            }
+            return entry == null;
+        }
     }
 
     /** Visits and removes the members of a selection, and returns their number. */
@@ -253,7 +277,7 @@ public final class SortedSetValue extends MemberTable {
         }
     }
 
-    ScoreCursor open(Selection selection) {
+    private ScoreCursor open(Selection selection) {
         return new ScoreCursor(
                 item.isInline() ? inlineSource(selection.reversed()) : indexSource(selection),
                 selection);
