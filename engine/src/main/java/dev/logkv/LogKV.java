@@ -557,9 +557,8 @@ public interface LogKV extends Bucket, AutoCloseable {
     /**
      * Measures the disk space that the current entries take, without garbage, preallocated space
      * and what only snapshots see. The result comes from a sample, and is usually within 3% of the
-     * store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the latest writes; with
-     * more than about a thousand tables, that takes several calls. A call looks up thousands of
-     * keys, and may wait for the disk.
+     * store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the latest writes. A
+     * call looks up thousands of keys, and may wait for the disk.
      */
     default long liveBytes() {
         throw new UnsupportedOperationException("liveBytes");

@@ -12,7 +12,7 @@ import dev.logkv.server.spi.Replica;
  *
  * @param term of the last entry; 0 if there is none
  * @param index of the last entry; -1 if there is none
- * @param accepted the index of the last round or rewind that was not skipped, or -1
+ * @param accepted the index of the last entry with a basis that was not skipped, or -1
  * @param millis the time of that entry
  */
 public record Applied(ShardId shard, long term, long index, long accepted, long millis) {
@@ -44,12 +44,12 @@ public record Applied(ShardId shard, long term, long index, long accepted, long 
         }
     }
 
-    /** Returns the state after an entry that is not an accepted round or rewind. */
+    /** Returns the state after an entry that is skipped or has no basis. */
     Applied after(LogEntry entry) {
         return new Applied(shard, entry.term(), entry.index(), accepted, millis);
     }
 
-    /** Returns the state after an accepted round or rewind. */
+    /** Returns the state after an accepted entry with a basis. */
     Applied accepting(LogEntry entry, long time) {
         return new Applied(shard, entry.term(), entry.index(), entry.index(), time);
     }
