@@ -22,6 +22,7 @@ import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Topology;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerOptions {
     static final int PORT_MAX = 65_535;
 
-    private static final int SHARDS_MAX = 256;
+    private static final int SHARDS_MAX = Topology.SHARDS_MAX;
     private static final long MEMORY_BYTES_MIN = 4 << 20;
 
     /** A smaller store could not be sure to make room for the writes of a full round. */

@@ -32,6 +32,7 @@ public final class Gather {
 
     private final Command command;
     private final long bytesMax;
+    private final int clusterShards;
 
     /** A slot of each shard that is still to come. */
     private final ArrayDeque<Integer> slots;
@@ -48,7 +49,13 @@ public final class Gather {
     private byte @Nullable [] common;
 
     /** The shards come in a random order, for the sake of {@code RANDOMKEY}. */
-    public Gather(Command command, List<Integer> slots, RandomGenerator random, long bytesMax) {
+    public Gather(
+            Command command,
+            List<Integer> slots,
+            int clusterShards,
+            RandomGenerator random,
+            long bytesMax) {
+        this.clusterShards = clusterShards;
         this.command = command;
         this.bytesMax = bytesMax;
         var shuffled = new ArrayList<>(slots);
@@ -59,6 +66,11 @@ public final class Gather {
     /** Returns whether any shard has replied. */
     public boolean hasBegun() {
         return hasBegun;
+    }
+
+    /** Returns how many shards the cluster had at the start. */
+    public int clusterShards() {
+        return clusterShards;
     }
 
     public boolean isComplete() {

@@ -6,6 +6,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.SlotRange;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public sealed interface Request {
      *
      * @param user the user that it was checked for, or null before authentication
      * @param slot the slot by which it was routed, or {@link Slots#NONE}
+     * @param shard the slots that this slot's shard had then
      * @param nextScanSlot see {@link Caller#nextScanSlot}
      * @param gather its progress, if it runs on several shards
      * @param retry null unless it has parked
@@ -28,13 +30,14 @@ public sealed interface Request {
             byte[][] arguments,
             @Nullable User user,
             int slot,
+            SlotRange shard,
             int nextScanSlot,
             @Nullable Gather gather,
             @Nullable Retry retry)
             implements Request {
 
         public Run(Command command, byte[][] arguments, @Nullable User user) {
-            this(command, arguments, user, Slots.NONE, 0, null, null);
+            this(command, arguments, user, Slots.NONE, SlotRange.ALL, 0, null, null);
         }
 
         /** Returns whether it runs some kind of command, itself or in its session's transaction. */
@@ -45,24 +48,24 @@ public sealed interface Request {
                     : kind.test(command);
         }
 
-        public Run at(int slot, int nextScanSlot) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+        public Run at(int slot, SlotRange shard, int nextScanSlot) {
+            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run with(Gather gather) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run with(Retry retry) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run withoutRetry() {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather, null);
+            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, null);
         }
 
         public Run with(byte[][] arguments) {
-            return new Run(command, arguments, user, slot, nextScanSlot, gather, retry);
+            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
         }
     }
 

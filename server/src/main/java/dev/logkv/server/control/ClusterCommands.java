@@ -16,10 +16,15 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Member;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of Redis Cluster's clients, and those of a cluster's operator. */
 public final class ClusterCommands {
@@ -97,7 +102,7 @@ public final class ClusterCommands {
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
                 .runs(call -> call.reply().integer(Slots.of(call.argument(2))));
-        // Only whole shards move, so no node ever replies ASK.
+        // A slot changes its shard at once, so no node ever replies ASK.
         group.connection("asking", 1, "")
                 .noKeys()
                 .ordinary(FAST)
@@ -137,6 +142,14 @@ public final class ClusterCommands {
                 .noKeys()
                 .admin()
                 .runs(self, ClusterCommands::rebalance);
+        group.node("cluster|split", 3, "shards")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::split);
+        group.node("cluster|recover", 4, "shard node-id")
+                .noKeys()
+                .admin()
+                .runs(self, ClusterCommands::recover);
         group.node("cluster|digest", 2, "").noKeys().admin().runs(self, ClusterCommands::digest);
     }
 
@@ -214,21 +227,40 @@ public final class ClusterCommands {
     }
 
     private void moveLeader(Call call) {
+        changeShard(call, cluster::moveLeader);
+    }
+
+    private void recover(Call call) {
+        changeShard(call, cluster::recover);
+    }
+
+    private void changeShard(
+            Call call, BiFunction<Integer, String, CompletableFuture<@Nullable Void>> change) {
         long shard = call.integer(2);
         if (shard < 0 || shard >= cluster.topology().shards().size()) {
             throw new CommandException("ERR the cluster has no shard " + shard);
         }
         String id = Text.excerpt(call.argument(3));
         Execution.of(call)
-                .replyLater(() -> cluster.moveLeader((int) shard, id), (reply, _) -> reply.ok());
+                .replyLater(() -> change.apply((int) shard, id), (reply, _) -> reply.ok());
     }
 
     private void rebalance(Call call) {
-        Execution.of(call)
-                .replyLater(
-                        cluster::rebalance,
-                        (reply, move) ->
-                                move.map(Text::utf8).ifPresentOrElse(reply::bulk, reply::nil));
+        Execution.of(call).replyLater(cluster::rebalance, ClusterCommands::describe);
+    }
+
+    private void split(Call call) {
+        long shards =
+                call.integer(
+                        2,
+                        1,
+                        Topology.SHARDS_MAX,
+                        "ERR the number of shards must be between 1 and " + Topology.SHARDS_MAX);
+        Execution.of(call).replyLater(() -> cluster.split((int) shards), ClusterCommands::describe);
+    }
+
+    private static void describe(ReplyBuffer reply, Optional<String> step) {
+        step.map(Text::utf8).ifPresentOrElse(reply::bulk, reply::nil);
     }
 
     private void digest(Call call) {

@@ -56,14 +56,15 @@ final class ClusterStatus {
 
     private void shard(Shard shard) {
         line(
-                "shard index=%d first_slot=%d last_slot=%d term=%d leader=%s settled=%d assigned=%s",
+                "shard index=%d first_slot=%d last_slot=%d term=%d leader=%s settled=%d assigned=%s%s",
                 shard.index(),
                 shard.firstSlot(),
                 shard.lastSlot(),
                 shard.term(),
                 Objects.requireNonNullElse(shard.leader(), "-"),
                 shard.isSettled() ? 1 : 0,
-                String.join(",", shard.assigned()));
+                String.join(",", shard.assigned()),
+                shard.isSplitting() ? " split_progress=" + shard.splitProgress() : "");
         for (Copy copy : shard.copies()) {
             line(
                     "copy shard=%d member=%s role=%s applied=%d lag=%d bytes=%d snapshot_bytes=%d current=%d",

@@ -28,6 +28,9 @@ public final class Diagnosis {
     private static final long HEADROOM_BYTES_MIN = 1L << 30;
     private static final int SHARDS_NAMED = 8;
 
+    /** A copy of a larger shard takes more than about ten minutes at 1 Gbit/s. */
+    private static final long SHARD_GIB_MAX = 64;
+
     /** The summary of the warnings. */
     public enum Verdict {
         /** Any one node may stop. */
@@ -89,6 +92,32 @@ public final class Diagnosis {
 
     public List<Warning> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Returns what would improve the cluster. It does not affect the verdict. */
+    public List<String> advice() {
+        List<Shard> large =
+                select(
+                        shard ->
+                                !shard.isSplitting()
+                                        && shard.slots().count() > 1
+                                        && shard.copies().stream()
+                                                .anyMatch(
+                                                        copy ->
+                                                                copy.role() == Role.LEADER
+                                                                        && copy.bytes()
+                                                                                > SHARD_GIB_MAX
+                                                                                        << 30));
+        int wanted = Math.min(shards.size() + large.size(), Topology.SHARDS_MAX);
+        return wanted == shards.size()
+                ? List.of()
+                : List.of(
+                        "%s %s larger than %s GiB, which makes repairs and moves slow (run 'logkv cluster split --shards %s')"
+                                .formatted(
+                                        name(large),
+                                        large.size() == 1 ? "is" : "are",
+                                        SHARD_GIB_MAX,
+                                        wanted));
     }
 
     public long count(Kind kind) {

@@ -2,6 +2,7 @@ package dev.logkv.server.keyspace;
 
 import dev.logkv.Range;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
@@ -26,6 +27,35 @@ public final class Database {
      * expired keys until deletion.
      */
     public record Counts(long keys, long expiring, long withFieldDeadlines) {
+        static final Counts ZERO = new Counts(0, 0, 0);
+
+        static Counts decode(byte[] stored) {
+            ByteBuffer fields = ByteBuffer.wrap(stored);
+            return new Counts(
+                    fields.getLong(),
+                    fields.getLong(),
+                    fields.hasRemaining() ? fields.getLong() : 0);
+        }
+
+        byte[] encode() {
+            ByteBuffer stored =
+                    ByteBuffer.allocate((withFieldDeadlines == 0 ? 2 : 3) * Long.BYTES)
+                            .putLong(keys)
+                            .putLong(expiring);
+            return (stored.hasRemaining() ? stored.putLong(withFieldDeadlines) : stored).array();
+        }
+
+        Counts plus(Counts other) {
+            return new Counts(
+                    keys + other.keys,
+                    expiring + other.expiring,
+                    withFieldDeadlines + other.withFieldDeadlines);
+        }
+
+        public Counts minus(Counts other) {
+            return plus(new Counts(-other.keys, -other.expiring, -other.withFieldDeadlines));
+        }
+
         boolean hasDeadlines() {
             return expiring != 0 || withFieldDeadlines != 0;
         }
@@ -138,7 +168,8 @@ public final class Database {
      */
     public byte @Nullable [] randomKey() {
         RandomGenerator random = keyspace.random();
-        long start = random.nextLong(POSITIONS);
+        SlotRange own = keyspace.slots();
+        long start = random.nextLong(cursorOf(own.first()), cursorOf(own.last() + 1));
         try (Scan scan = scanFrom(start)) {
             // Keys with a hash tag crowd into one slot, so choose again within the slot found.
             long slot = scan.next() ? positionOf(scan.key()) >>> HASH_BITS : firstSlot();
@@ -156,12 +187,11 @@ public final class Database {
 
     public Counts counts() {
         byte[] stored = bucket(Layout.STATE).get(countsKey());
-        if (stored == null) {
-            return new Counts(0, 0, 0);
-        }
-        ByteBuffer fields = ByteBuffer.wrap(stored);
-        return new Counts(
-                fields.getLong(), fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0);
+        return stored == null ? Counts.ZERO : Counts.decode(stored);
+    }
+
+    void setCounts(Counts counts) {
+        bucket(Layout.STATE).put(countsKey(), counts.encode());
     }
 
     /** Returns the keys of its entries in each of the {@link #BUCKETS}. */
@@ -177,6 +207,7 @@ public final class Database {
                 bucket(name).deleteRange(partitionRange());
             }
             bucket(Layout.STATE).delete(countsKey());
+            Census.invalidate(keyspace);
         }
         keyspace.events().add(new KeyEvent.Replaced(index));
     }
@@ -212,6 +243,10 @@ public final class Database {
         byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
         boolean isForFields = (entryKey[1] & FIELDS_MARK) != 0;
         entryKey[1] &= ~FIELDS_MARK;
+        if (!owns(entryKey)) {
+            bucket(Layout.EXPIRY).delete(inPartition(due));
+            return 0;
+        }
         Item item = headerAt(entryKey);
         item.deleteIfExpired();
         if (isForFields && item.mayHaveExpiredFields()) {
@@ -233,14 +268,44 @@ public final class Database {
 
     /** Updates the counts and the expiry index for a key that was created, changed or deleted. */
     void reindex(byte[] entryKey, int moreKeys, long oldDeadline, long newDeadline) {
-        count(moreKeys, moveExpiryEntry(entryKey, oldDeadline, newDeadline), 0);
+        count(entryKey, moreKeys, moveExpiryEntry(entryKey, oldDeadline, newDeadline), 0);
     }
 
     /** Does the same for the earliest deadline of a hash's fields. */
     void reindexFields(byte[] entryKey, long oldDeadline, long newDeadline) {
-        byte[] marked = entryKey.clone();
-        marked[1] |= FIELDS_MARK;
-        count(0, 0, moveExpiryEntry(marked, oldDeadline, newDeadline));
+        count(entryKey, 0, 0, moveExpiryEntry(markedForFields(entryKey), oldDeadline, newDeadline));
+    }
+
+    /** Deletes the elements and the expiry entries of a key, without counts or events. */
+    void dropDependents(byte[] entryKey, Item header) {
+        moveExpiryEntry(entryKey, header.deadline(), Item.NO_DEADLINE);
+        moveExpiryEntry(
+                markedForFields(entryKey), header.earliestFieldDeadline(), Item.NO_DEADLINE);
+        header.reset(Type.NONE);
+    }
+
+    /** Returns the keys of the entries from one slot up to another, which is exclusive. */
+    Range entriesBetween(int fromSlot, int toSlot) {
+        return Range.of(
+                entryKey(cursorOf(fromSlot), Bytes.EMPTY), entryKey(cursorOf(toSlot), Bytes.EMPTY));
+    }
+
+    /** Returns what an entry of the expiry index adds to the counts of some slots. */
+    static Counts countsOfExpiryEntry(byte[] key, SlotRange slots) {
+        if (!slots.contains(slotOf(ByteBuffer.wrap(key).getLong(Long.BYTES) & (POSITIONS - 1)))) {
+            return Counts.ZERO;
+        }
+        return (key[1 + Long.BYTES] & FIELDS_MARK) == 0 ? new Counts(0, 1, 0) : new Counts(0, 0, 1);
+    }
+
+    /** Reads the header of the entry at a scan as it is. */
+    Item headerAt(Scan entry) {
+        byte[] name = storedName(entry.key());
+        byte[] start =
+                Names.isLong(name.length)
+                        ? entry.value()
+                        : entry.valueStart(Item.headerBytes(name));
+        return new Item(this, name, entry.key()).readHeader(start);
     }
 
     /**
@@ -259,7 +324,9 @@ public final class Database {
                 byte[] entryKey =
                         inPartition(
                                 Arrays.copyOfRange(key, byDeadline ? Long.BYTES : 0, key.length));
-                if ((entryKey[1] & FIELDS_MARK) == 0 && !visitor.test(key, entryKey)) {
+                if ((entryKey[1] & FIELDS_MARK) == 0
+                        && owns(entryKey)
+                        && !visitor.test(key, entryKey)) {
                     return false;
                 }
             }
@@ -293,17 +360,25 @@ public final class Database {
         return more;
     }
 
-    private void count(int moreKeys, int moreExpiring, int moreHashes) {
+    private void count(byte[] entryKey, int moreKeys, int moreExpiring, int moreHashes) {
         if (moreKeys != 0 || moreExpiring != 0 || moreHashes != 0) {
-            Counts old = counts();
-            long hashes = old.withFieldDeadlines() + moreHashes;
-            ByteBuffer stored = ByteBuffer.allocate((hashes == 0 ? 2 : 3) * Long.BYTES);
-            stored.putLong(old.keys() + moreKeys).putLong(old.expiring() + moreExpiring);
-            if (hashes != 0) {
-                stored.putLong(hashes);
+            var more = new Counts(moreKeys, moreExpiring, moreHashes);
+            setCounts(counts().plus(more));
+            SlotRange counted = keyspace.counted();
+            if (counted != null && index == 0 && counted.contains(slotOf(positionOf(entryKey)))) {
+                Census.add(keyspace, more);
             }
-            bucket(Layout.STATE).put(countsKey(), stored.array());
         }
+    }
+
+    private boolean owns(byte[] entryKey) {
+        return keyspace.slots().contains(slotOf(positionOf(entryKey)));
+    }
+
+    private static byte[] markedForFields(byte[] entryKey) {
+        byte[] marked = entryKey.clone();
+        marked[1] |= FIELDS_MARK;
+        return marked;
     }
 
     private Item read(byte[] name) {
@@ -340,15 +415,14 @@ public final class Database {
         byte[] name = storedName(entry.key());
         boolean isShortened = Names.isLong(name.length);
         if (isShortened || wanted.test(name)) {
-            byte[] start = isShortened ? entry.value() : entry.valueStart(Item.headerBytes(name));
-            Item item = new Item(this, name, entry.key()).readHeader(start);
+            Item item = headerAt(entry);
             if (!item.hasExpired() && (!isShortened || wanted.test(item.name()))) {
                 visitor.accept(item);
             }
         }
     }
 
-    private boolean hasEntries() {
+    boolean hasEntries() {
         try (Scan scan = scanFrom(0)) {
             return scan.next();
         }
@@ -361,8 +435,10 @@ public final class Database {
     }
 
     private Scan scanFrom(long position) {
+        long end = cursorOf(keyspace.slots().last() + 1);
+        long start = Math.clamp(position, cursorOf(keyspace.slots().first()), end);
         return bucket(Layout.KEYS)
-                .scan(Range.of(entryKey(position, Bytes.EMPTY), partitionRange().to()));
+                .scan(Range.of(entryKey(start, Bytes.EMPTY), entryKey(end, Bytes.EMPTY)));
     }
 
     private byte[] inPartition(byte[] key) {

@@ -137,7 +137,7 @@ public final class Item {
 
     /** Returns whether fields may have expired that are not deleted yet. */
     public boolean mayHaveExpiredFields() {
-        return fields != null && fields.earliest() < keyspace().now();
+        return fields != null && keyspace().hasPassed(fields.earliest());
     }
 
     /**
@@ -375,11 +375,11 @@ public final class Item {
     }
 
     private boolean isPastDeadline() {
-        return deadline != NO_DEADLINE && deadline < keyspace().now();
+        return deadline != NO_DEADLINE && keyspace().hasPassed(deadline);
     }
 
     private boolean hasOnlyExpiredFields() {
-        return fields != null && fields.count() == size && fields.latest() < keyspace().now();
+        return fields != null && fields.count() == size && keyspace().hasPassed(fields.latest());
     }
 
     private void tightenFields() {

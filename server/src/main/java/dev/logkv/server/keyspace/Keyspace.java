@@ -3,6 +3,7 @@ package dev.logkv.server.keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
@@ -38,6 +39,10 @@ public final class Keyspace {
     private final List<KeyEvent> events = new ArrayList<>();
     private @Nullable SipHash hash;
     private long now;
+    private SlotRange slots = SlotRange.ALL;
+
+    /** The slots of the {@link Census} in progress, or null. */
+    private @Nullable SlotRange counted;
 
     /** Null until a command with this seed makes its first random choice. */
     private @Nullable RandomGenerator random;
@@ -84,6 +89,20 @@ public final class Keyspace {
         return now;
     }
 
+    /** Returns whether something with this deadline has expired. */
+    public boolean hasPassed(long deadline) {
+        return overlay.noteExpiry(deadline < now);
+    }
+
+    /** Returns the slots of its keys. After a split, the store also has {@link ForeignData}. */
+    public SlotRange slots() {
+        return slots;
+    }
+
+    public void setSlots(SlotRange own) {
+        slots = own;
+    }
+
     public RandomGenerator random() {
         if (random == null) {
             random = new SplittableRandom(seed);
@@ -105,6 +124,7 @@ public final class Keyspace {
         SipHash knownHash = hash;
         byte[] knownPartitions = swapPending ? null : partitions;
         long time = now;
+        SlotRange own = slots;
         boolean allowsAll = allowsAllDatabases;
         boolean mayRaise = mayRaiseLayout;
         return other -> {
@@ -112,6 +132,7 @@ public final class Keyspace {
             fork.hash = knownHash;
             fork.partitions = knownPartitions;
             fork.now = time;
+            fork.slots = own;
             fork.allowsAllDatabases = allowsAll;
             fork.mayRaiseLayout = mayRaise;
             return fork;
@@ -128,7 +149,7 @@ public final class Keyspace {
 
     /** Returns whether other shards have some of the keys. */
     public boolean isPartial() {
-        return shards > 1;
+        return shards > 1 || slots.count() < Topology.SLOTS;
     }
 
     /** Returns the number of databases that can have keys. */
@@ -138,7 +159,7 @@ public final class Keyspace {
 
     /** Returns whether commands may name a database other than 0. */
     public boolean allowsAllDatabases() {
-        return allowsAllDatabases;
+        return allowsAllDatabases && !isPartial();
     }
 
     public void setAllowsAllDatabases(boolean allows) {
@@ -209,6 +230,7 @@ public final class Keyspace {
         swapped[second] = partition(first);
         overlay.bucket(Layout.STATE).put(PARTITIONS_KEY, swapped);
         swapPending = true;
+        Census.invalidate(this);
         events.add(new KeyEvent.Replaced(first));
         events.add(new KeyEvent.Replaced(second));
     }
@@ -238,6 +260,21 @@ public final class Keyspace {
         marksUses = marks;
     }
 
+    /** Returns why the keys cannot be divided among shards, or null. */
+    public @Nullable String objectionToSplit() {
+        List<Integer> used =
+                databases.stream()
+                        .skip(1)
+                        .filter(Database::hasEntries)
+                        .map(Database::index)
+                        .toList();
+        return used.isEmpty()
+                ? null
+                : "there are keys in the databases "
+                        + used
+                        + ", and several shards have only database 0; move or delete those keys";
+    }
+
     /** Returns the number of keys in all databases. */
     public long countKeys(boolean onlyExpiring) {
         return databases.stream()
@@ -245,6 +282,14 @@ public final class Keyspace {
                 .map(Database::counts)
                 .mapToLong(counts -> onlyExpiring ? counts.expiring() : counts.keys())
                 .sum();
+    }
+
+    @Nullable SlotRange counted() {
+        return counted;
+    }
+
+    void setCounted(@Nullable SlotRange range) {
+        counted = range;
     }
 
     boolean marksUses() {

@@ -4,6 +4,8 @@ import dev.logkv.LogKV;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,16 @@ public interface Backend {
 
     /** Returns whether the current round must not write, and others change the store meanwhile. */
     boolean isFollower();
+
+    /** Returns the slots whose keys the store has now. A split narrows them. */
+    default SlotRange slots() {
+        return SlotRange.ALL;
+    }
+
+    /** Returns null unless the store is that of a shard that can split. */
+    default @Nullable Splitting splitting() {
+        return null;
+    }
 
     /**
      * Commits a round. The result completes on any thread when its replies may be sent.

@@ -94,6 +94,9 @@ final class Dispatcher {
 
     void dispatch(Client client, Request request) {
         switch (request) {
+            // The shard has split since the request was routed.
+            case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
+                    client.input().hold(new Pending(run, null));
             case Run run -> run(client, run, null);
             case Answer answer -> outbox.reply(client, answer.writer());
             case Refusal refusal -> outbox.error(client, refusal.error());

@@ -18,8 +18,11 @@ import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -82,6 +85,8 @@ public final class Lane implements Owner {
 
     /** Null unless this is the lane of a replica that serves Sentinel clients. */
     private final @Nullable Deliveries deliveries;
+
+    private final @Nullable Splitter splitter;
 
     /** Whether a round is scheduled, running or being committed. */
     private boolean busy;
@@ -191,6 +196,16 @@ public final class Lane implements Owner {
                         node.limits().roundNanosMax(),
                         roundBytesMax);
         sweep = new ExpirySweep(this, dispatcher, parking, failures, roundBytesMax);
+        Splitting splitting = backend.splitting();
+        splitter =
+                splitting == null
+                        ? null
+                        : new Splitter(
+                                this,
+                                Objects.requireNonNull(backend.store()),
+                                splitting,
+                                loaders,
+                                roundBytesMax / 2);
         deliveries =
                 isSentinel && home != null
                         ? new Deliveries(this, parking, clock, roundBytesMax)
@@ -241,6 +256,11 @@ public final class Lane implements Owner {
     /** Returns whether a follower's round would see only a part of some command's writes. */
     public boolean hasUnfinishedCommand() {
         return parking.testInline(undoLog::hasRecords);
+    }
+
+    /** Returns the slots of the next round. */
+    public SlotRange slots() {
+        return backend.slots();
     }
 
     public boolean isBusy() {
@@ -359,7 +379,12 @@ public final class Lane implements Owner {
             }
             if (lastRoundSwept) {
                 sweepDue = evictor != null && mayEvict() && evictor.run(dispatcher, roundBytesMax);
-                sweepDue |= !pause.isActive() && !isFollower() && sweep.run();
+                if (!pause.isActive()
+                        && !isFollower()
+                        && (splitter == null || splitter.run(dispatcher))) {
+                    sweepDue |= splitter != null && splitter.isDue();
+                    sweepDue |= sweep.run();
+                }
                 statistics
                         .spikes()
                         .record(
@@ -400,12 +425,21 @@ public final class Lane implements Owner {
         } else {
             keyspace.overlay().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
+        // After a follower's snapshot, so that none of these slots' keys has been dropped in it.
+        SlotRange slots = backend.slots();
+        if (!slots.equals(keyspace.slots())) {
+            keyspace.setSlots(slots);
+            blocked.rerouteAll();
+        }
         undoLog.beginRound();
     }
 
     /** Discards what clients rely on, because the shard may have changed without any events. */
     private void distrustData() {
         undoLog.distrust();
+        if (splitter != null) {
+            splitter.reset();
+        }
         if (deliveries != null) {
             deliveries.distrust();
         }

@@ -50,6 +50,22 @@ public final class Stores {
         replicas.remove(replica);
     }
 
+    /** Returns why the keys of the replicas cannot be divided among more shards, or null. */
+    public @Nullable String objectionToSplit() {
+        for (Replica replica : replicas) {
+            var overlay = new Overlay(replica.store(), Long.MAX_VALUE);
+            try {
+                String objection = new Keyspace(overlay, null, 1).objectionToSplit();
+                if (objection != null) {
+                    return objection;
+                }
+            } finally {
+                overlay.drain(); // closes its cursors
+            }
+        }
+        return null;
+    }
+
     /** Returns the number of keys that a replica has applied to a database. */
     public static Database.Counts counts(Replica replica, int database) {
         return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)

@@ -68,6 +68,11 @@ public final class ClusterObserver implements Cluster.Observer {
     }
 
     @Override
+    public @Nullable String objectionToSplit() {
+        return lanes.objectionToSplit(stores);
+    }
+
+    @Override
     public void received(Cluster.Publication publication) {
         long bytes = Outbox.bytesOf(publication);
         if (inboxBytes.getAndAdd(bytes) > inboxBytesMax) {

@@ -8,6 +8,7 @@ import dev.logkv.server.lane.CommitMemory;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.lane.Parking;
 import dev.logkv.server.node.Node;
+import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
 import java.util.HashMap;
@@ -116,6 +117,17 @@ public final class Lanes {
     /** Waits for the disk reads in flight. Call it after the event loop has ended. */
     public void close() {
         parking.close();
+    }
+
+    /** Implements {@link Cluster.Observer#objectionToSplit}, on any thread. */
+    @Nullable String objectionToSplit(Stores stores) {
+        if (switchover != null) {
+            return "it serves Sentinel clients, which need one shard; move them to a cluster client, and restart it without --sentinel-name";
+        }
+        if (node.diskBound().bytesMax() != 0) {
+            return "a split would exceed its --max-disk for a while; restart it without that option until the splits are done";
+        }
+        return stores.objectionToSplit();
     }
 
     Lane home() {

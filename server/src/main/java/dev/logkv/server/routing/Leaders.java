@@ -8,6 +8,7 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +52,10 @@ final class Leaders {
         return leader == null
                 ? null
                 : "MOVED " + slot + " " + leader.address().host() + ":" + leader.address().port();
+    }
+
+    SlotRange slotsOf(int shard) {
+        return cluster.topology().shards().get(shard).slots();
     }
 
     /** Learns that this node leads a shard. */

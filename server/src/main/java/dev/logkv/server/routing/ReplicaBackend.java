@@ -10,6 +10,8 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,11 @@ final class ReplicaBackend implements Backend {
         if (lead == null) {
             return attached ? Math.max(clockMillis, replica.appliedMillis()) : clockMillis;
         }
-        leaders.served(replica.shard());
+        if (slots().equals(
+                        leaders.slotsOf(
+                                replica.shard()))) { // or its requests wait for the placement
+            leaders.served(replica.shard());
+        }
         return lead.millis();
     }
 
@@ -67,7 +73,18 @@ final class ReplicaBackend implements Backend {
         return lead == null;
     }
 
-    /** A round on which nothing depends needs no entry in the Raft log. */
+    @Override
+    public SlotRange slots() {
+        SlotRange slots = replica.slots();
+        return slots == null ? leaders.slotsOf(replica.shard()) : slots;
+    }
+
+    @Override
+    public @Nullable Splitting splitting() {
+        return replica.splitting();
+    }
+
+    /** A round on which nothing depends needs no confirmation. */
     @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
         if (effects.buckets().isEmpty() && !usedData) {

@@ -19,6 +19,7 @@ import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class Router {
     private final Lanes lanes;
     private final Leaders leaders;
     private final long gatherBytesMax;
-    private final int shards;
+
     private final boolean isSentinel;
     private final RandomGenerator random = new SplittableRandom();
 
@@ -43,7 +44,6 @@ final class Router {
         this.lanes = lanes;
         this.leaders = leaders;
         this.gatherBytesMax = gatherBytesMax;
-        shards = cluster.topology().shards().size();
     }
 
     /**
@@ -57,17 +57,20 @@ final class Router {
             leaders.hold(client, request);
             return null;
         }
+        // All checks use one topology, and the lane compares its slots with those in that one.
+        Topology topology = cluster.topology();
+        int shards = topology.shards().size();
         if (request.command().route().spansShards() && shards > 1) {
-            return routeToAllKeys(client, request, current);
+            return routeToAllKeys(topology, client, request, current);
         }
         int slot = RequestSlots.of(client.session(), request, shards);
         if (slot == Slots.NONE
                 && request.runs(client.session(), each -> each.has(Flag.CALLS_FUNCTION))) {
-            slot = coveredSlots(client, request.command()).stream().findFirst().orElse(0);
+            slot = coveredSlots(topology, client, request.command()).stream().findFirst().orElse(0);
         }
         return slot == Slots.NONE
                 ? new Pending(request, laneWithoutKeys(client, request.command(), current))
-                : routeToSlot(client, request.at(slot, 0), current);
+                : routeToSlot(client, at(topology, request, slot, 0), current);
     }
 
     /**
@@ -75,6 +78,7 @@ final class Router {
      * compares the slots of different commands.
      */
     void checkQueued(Client client, Run request) {
+        int shards = cluster.topology().shards().size();
         Command command = request.command();
         if (command.has(Flag.CHANGES_SUBSCRIPTIONS)
                 || (command.route().spansShards() && shards > 1)) {
@@ -102,9 +106,15 @@ final class Router {
     }
 
     private @Nullable Pending routeToSlot(Client client, Run request, @Nullable Owner current) {
+        if (client.session().database() != 0 && !request.shard().equals(SlotRange.ALL)) {
+            throw new CommandException(
+                    "ERR the cluster has been split, and now has only database 0");
+        }
         int shard = shardOf(request.slot());
         Lane lane = lanes.ofShard(shard);
-        if (lane != null && mayServe(lane, lane.equals(current), client, request)) {
+        if (lane != null
+                && lane.slots().equals(request.shard())
+                && mayServe(lane, lane.equals(current), client, request)) {
             return new Pending(request, lane);
         }
         String moved = leaders.moved(request.slot());
@@ -136,37 +146,47 @@ final class Router {
     }
 
     /** Routes a command on all keys to the shards that this node covers, one after the other. */
-    private @Nullable Pending routeToAllKeys(Client client, Run request, @Nullable Owner current) {
+    private @Nullable Pending routeToAllKeys(
+            Topology topology, Client client, Run request, @Nullable Owner current) {
         Gather gather = request.gather();
-        if (gather != null) {
-            return routeNextPart(client, request, gather, current);
+        if (gather != null
+                && (gather.hasBegun() || gather.clusterShards() == topology.shards().size())) {
+            return routeNextPart(topology, client, request, gather, current);
         }
         Command command = request.command();
         // No node would cover such a shard, and the merged replies would be wrong.
         Optional<Topology.Shard> leaderless =
-                cluster.topology().shards().stream()
-                        .filter(shard -> shard.leader() == null && isLocal(shard))
+                topology.shards().stream()
+                        .filter(
+                                shard ->
+                                        shard.leader() == null
+                                                && (isLocal(shard)
+                                                        || shard.assigned()
+                                                                .contains(topology.self())))
                         .findFirst();
         if (leaderless.isPresent()
                 && !(client.session().isReadOnly() && command.has(Flag.READONLY))) {
             return awaitLeader(leaderless.get().index(), client, request);
         }
-        List<Integer> covered = coveredSlots(client, command);
+        List<Integer> covered = coveredSlots(topology, client, command);
         if (command.route() == Route.BY_CURSOR) {
-            return routeScan(client, request, covered, current);
+            return routeScan(topology, client, request, covered, current);
         }
         if (covered.isEmpty()) {
             return redirectAllKeys(client, request);
         }
-        var begun = new Gather(command, covered, random, gatherBytesMax);
-        return routeNextPart(client, request.with(begun), begun, current);
+        var begun = new Gather(command, covered, topology.shards().size(), random, gatherBytesMax);
+        return routeNextPart(topology, client, request.with(begun), begun, current);
     }
 
     private @Nullable Pending routeNextPart(
-            Client client, Run request, Gather gather, @Nullable Owner current) {
+            Topology topology, Client client, Run request, Gather gather, @Nullable Owner current) {
+        if (!gather.isComplete() && gather.clusterShards() != topology.shards().size()) {
+            gather.fail("TRYAGAIN the command was not applied: a shard has been split");
+        }
         if (!gather.isComplete()) {
             try {
-                return routeToSlot(client, request.at(gather.slot(), 0), current);
+                return routeToSlot(client, at(topology, request, gather.slot(), 0), current);
             } catch (CommandException e) {
                 gather.fail(e.reply());
             }
@@ -175,7 +195,11 @@ final class Router {
     }
 
     private @Nullable Pending routeScan(
-            Client client, Run request, List<Integer> covered, @Nullable Owner current) {
+            Topology topology,
+            Client client,
+            Run request,
+            List<Integer> covered,
+            @Nullable Owner current) {
         long cursor = ScanOptions.cursor(request.arguments()[1]);
         boolean resumes = cursor != 0 && Database.isCursor(cursor);
         if (!resumes && covered.isEmpty()) {
@@ -183,7 +207,7 @@ final class Router {
         }
         int slot = resumes ? Database.slotOf(cursor) : covered.getFirst();
         int next = covered.stream().filter(first -> first > slot).findFirst().orElse(0);
-        return routeToSlot(client, request.at(slot, next), current);
+        return routeToSlot(client, at(topology, request, slot, next), current);
     }
 
     /**
@@ -200,8 +224,7 @@ final class Router {
     }
 
     /** Returns the first slots of the shards that this node leads, or else may read. */
-    private List<Integer> coveredSlots(Client client, Command command) {
-        Topology topology = cluster.topology();
+    private List<Integer> coveredSlots(Topology topology, Client client, Command command) {
         List<Integer> led = firstSlots(topology, shard -> topology.self().equals(shard.leader()));
         return led.isEmpty() && allowsStaleRead(client, command)
                 ? firstSlots(topology, this::isLocal)
@@ -209,7 +232,11 @@ final class Router {
     }
 
     private static List<Integer> firstSlots(Topology topology, Predicate<Topology.Shard> filter) {
-        return topology.shards().stream().filter(filter).map(Topology.Shard::firstSlot).toList();
+        return topology.shards().stream()
+                .filter(filter)
+                .map(Topology.Shard::firstSlot)
+                .sorted()
+                .toList();
     }
 
     /** A replica that does not lead sees no events, so it cannot serve watched keys. */
@@ -238,6 +265,10 @@ final class Router {
 
     private boolean isLocal(Topology.Shard shard) {
         return lanes.ofShard(shard.index()) != null;
+    }
+
+    private static Run at(Topology topology, Run request, int slot, int nextScanSlot) {
+        return request.at(slot, topology.shardOf(slot).slots(), nextScanSlot);
     }
 
     private int shardOf(int slot) {

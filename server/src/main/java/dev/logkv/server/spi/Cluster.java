@@ -47,6 +47,22 @@ public interface Cluster extends AutoCloseable {
      */
     CompletableFuture<Optional<String>> rebalance();
 
+    /**
+     * Begins to split the largest shard, if there are fewer than wanted. The split continues in the
+     * background, unless that shard's leader changes first. Call it again when all shards are
+     * settled.
+     *
+     * @return describes the split; empty if there are enough shards
+     */
+    default CompletableFuture<Optional<String>> split(int shards) {
+        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
+    }
+
+    /** Restarts a shard that has lost its majority for good, from one member's replica. */
+    default CompletableFuture<@Nullable Void> recover(int shard, String memberId) {
+        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
+    }
+
     /** Reads all data of this node's replicas, and returns their digests. The time is unbounded. */
     CompletableFuture<List<Digest>> digests();
 
@@ -67,6 +83,13 @@ public interface Cluster extends AutoCloseable {
 
         /** Learns that a leader, the members or a setting may have changed. */
         void topologyChanged();
+
+        /**
+         * Returns why this server could not serve one more shard, or null. It may read the disk.
+         */
+        default @Nullable String objectionToSplit() {
+            return null;
+        }
 
         /** Receives a message that another node has published. */
         void received(Publication publication);

@@ -15,8 +15,14 @@ import java.util.List;
  * @param bytes an upper bound of the encoded size
  * @param grows whether a command that can add data contributed. If not, the changes may use the
  *     disk space that is reserved for deletions
+ * @param sawExpiry whether the round may have found something expired, so that no later round may
+ *     have an earlier time
  */
-public record Effects(List<Changes> buckets, long bytes, boolean grows) {
+public record Effects(List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry) {
+    /** Creates the effects of a round that may have found something expired. */
+    public Effects(List<Changes> buckets, long bytes, boolean grows) {
+        this(buckets, bytes, grows, true);
+    }
 
     /** The changes to one bucket. The ranges are deleted first; each key has at most one write. */
     public record Changes(String bucket, List<Range> deletedRanges, Collection<Write> writes) {

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's copy of one shard. Its {@link #commit} succeeds only if a majority has fsynced the
- * effects, and the round saw all earlier commits. That also holds for a round without changes,
- * which is how reads are linearizable. It fails with {@link NotCommittedException}.
+ * effects, and the round saw all earlier commits. A round without changes needs no fsync, but the
+ * same proof, which is how reads are linearizable. It fails with {@link NotCommittedException}.
  */
 public interface Replica extends Committer {
     /** The reserved bucket with the cluster's own records. */
@@ -27,6 +27,19 @@ public interface Replica extends Committer {
 
     /** Returns the time of the last applied round, for reads that may be stale. */
     long appliedMillis();
+
+    /**
+     * Returns the slots as of the last applied entry, or null if they are always those of the
+     * topology. Any thread may call this.
+     */
+    default @Nullable SlotRange slots() {
+        return null;
+    }
+
+    /** Returns null if the shard never splits. */
+    default @Nullable Splitting splitting() {
+        return null;
+    }
 
     /**
      * The leadership under which a round runs.

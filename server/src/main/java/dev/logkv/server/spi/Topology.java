@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param version increases with each change of the members, assignments or settings
  * @param self this node's id
  * @param members in the order in which they joined
- * @param shards by index, and thus by slot
+ * @param shards by index. After a split, that is not the order of their slots
  * @param settings the replicated parameters of {@code CONFIG}, and the cluster's own
  */
 public record Topology(
@@ -22,11 +22,15 @@ public record Topology(
         List<Shard> shards,
         Map<String, String> settings) {
     public static final int SLOTS = 16_384;
+    public static final int SHARDS_MAX = 256;
 
     /** The setting that has the {@link #format}. On disk: never change. */
     public static final String FORMAT = "format";
 
-    /** Returns the first slot of a shard; for {@code shard == shards}, the number of slots. */
+    /**
+     * Returns the first slot of a new cluster's shard; for {@code shard == shards}, the number of
+     * slots.
+     */
     public static int firstSlot(int shard, int shards) {
         return Math.ceilDiv(shard * SLOTS, shards);
     }
@@ -37,7 +41,14 @@ public record Topology(
     }
 
     public Shard shardOf(int slot) {
-        return shards.get(slot * shards.size() / SLOTS);
+        int likely = slot * shards.size() / SLOTS;
+        for (int i = 0; i < shards.size(); i++) {
+            Shard shard = shards.get((likely + i) % shards.size());
+            if (shard.firstSlot() <= slot && slot <= shard.lastSlot()) {
+                return shard;
+            }
+        }
+        throw new IllegalArgumentException("no shard has the slot " + slot);
     }
 
     /** Returns the member with an id, or null. */
@@ -107,7 +118,10 @@ public record Topology(
      * @param leader the member that serves commands; null while none is known, or during a handover
      * @param assigned the members that should have a replica
      * @param copies the replicas that exist or are being made
-     * @param isSettled whether exactly the assigned members vote, and no leader is about to move
+     * @param isSettled whether exactly the assigned members vote, no leader is about to move, and
+     *     no split is in progress
+     * @param splitProgress how many keys a split in progress has counted or deleted, or {@link
+     *     #NO_SPLIT}
      */
     public record Shard(
             int index,
@@ -117,7 +131,31 @@ public record Topology(
             @Nullable String leader,
             List<String> assigned,
             List<Copy> copies,
-            boolean isSettled) {}
+            boolean isSettled,
+            long splitProgress) {
+        public static final long NO_SPLIT = -1;
+
+        /** Creates a shard that is not part of a split. */
+        public Shard(
+                int index,
+                int firstSlot,
+                int lastSlot,
+                long term,
+                @Nullable String leader,
+                List<String> assigned,
+                List<Copy> copies,
+                boolean isSettled) {
+            this(index, firstSlot, lastSlot, term, leader, assigned, copies, isSettled, NO_SPLIT);
+        }
+
+        public SlotRange slots() {
+            return new SlotRange(firstSlot, lastSlot);
+        }
+
+        public boolean isSplitting() {
+            return splitProgress != NO_SPLIT;
+        }
+    }
 
     /**
      * A member's replica of a shard.

@@ -132,7 +132,12 @@ public final class BucketView {
         if (snapshot != null) {
             return snapshot.read(stored, key, liveAt == null ? Instant.MIN : liveAt, copier);
         }
-        return liveAt == null ? stored.read(key, copier) : stored.read(key, liveAt, copier);
+        if (liveAt == null) {
+            return stored.read(key, copier);
+        }
+        byte[] value = stored.read(key, liveAt, copier);
+        overlay.noteExpiry(value == null && stored.read(key, _ -> Bytes.EMPTY) != null);
+        return value;
     }
 
     /** Returns whether a key exists, without copying its value. */
@@ -330,7 +335,7 @@ public final class BucketView {
             return false;
         }
         Instant expiry = cursor.expiry();
-        return expiry != null && !expiry.isAfter(liveAt);
+        return overlay.noteExpiry(expiry != null && !expiry.isAfter(liveAt));
     }
 
     DeletedRanges gaps() {

@@ -49,7 +49,7 @@ public final class Overlay {
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
     private final ArrayList<Undo> undoLog = new ArrayList<>();
     private @Nullable LogKV store;
-    private boolean isolated;
+
     private @Nullable Snapshot snapshot;
     private long serial;
     private long bytes;
@@ -58,6 +58,7 @@ public final class Overlay {
     private long accesses;
     private long readsLeft = Long.MAX_VALUE;
     private boolean grows;
+    private boolean sawExpiry;
     private long commitBytesMax;
     private boolean hasOverflowed;
     private boolean isRoundFull;
@@ -97,7 +98,7 @@ public final class Overlay {
 
     /** Makes the current round read from a snapshot, because another thread changes the store. */
     public void isolateRound() {
-        isolated = true;
+        snapshot = store == null ? null : store.snapshot();
     }
 
     /** Aborts the command that reads more than this many stored entries from now on. */
@@ -157,9 +158,7 @@ public final class Overlay {
         }
         BucketView view = buckets.get(name);
         if (view == null) {
-            if (isolated && snapshot == null && store != null) {
-                snapshot = store.snapshot();
-            }
+
             view =
                     new BucketView(
                             this, name, store == null ? null : store.findBucket(name), snapshot);
@@ -269,6 +268,12 @@ public final class Overlay {
         grows = true;
     }
 
+    /** Returns its argument, and records if it is true; see {@link Effects#sawExpiry}. */
+    public boolean noteExpiry(boolean isExpired) {
+        sawExpiry |= isExpired;
+        return isExpired;
+    }
+
     /** Returns the size of the pending writes. */
     public long bytes() {
         return bytes;
@@ -294,7 +299,7 @@ public final class Overlay {
                             changed.add(view.changes());
                         }
                     });
-            return new Effects(changed, bytes, grows);
+            return new Effects(changed, bytes, grows, sawExpiry);
         } finally {
             // Also if the heap is exhausted: the next round must not commit these writes.
             bytes = 0;
@@ -302,6 +307,7 @@ public final class Overlay {
             refusal = null;
             spill = null;
             grows = false;
+            sawExpiry = false;
             discardViews();
         }
     }
@@ -314,7 +320,6 @@ public final class Overlay {
         } finally {
             buckets.clear();
             snapshot = null;
-            isolated = false;
         }
     }
 

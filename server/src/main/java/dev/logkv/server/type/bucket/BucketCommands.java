@@ -12,6 +12,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Write;
@@ -224,6 +225,7 @@ public final class BucketCommands {
                         names.stream()
                                 .filter(name -> !call.keyspace().isReserved(name))
                                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                                .filter(name -> call.keyspace().slots().contains(Slots.of(name)))
                                 .filter(call.caller()::maySeeBucket)
                                 .sorted(Arrays::compareUnsigned)
                                 .toList());

@@ -176,7 +176,7 @@ public final class HashValue extends MemberTable {
 
     private boolean hasExpired(byte[] name) {
         long deadline = item.mayHaveExpiredFields() ? deadlines().get(name) : Item.NO_DEADLINE;
-        return deadline != Item.NO_DEADLINE && deadline < item.keyspace().now();
+        return deadline != Item.NO_DEADLINE && item.keyspace().hasPassed(deadline);
     }
 
     private FieldDeadlines deadlines() {

@@ -1,0 +1,180 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheOnly;
+import dev.logkv.LogKV;
+import dev.logkv.server.keyspace.Census;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.ForeignData;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting;
+import dev.logkv.server.spi.Splitting.Leftovers;
+import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Overlay;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leading lane's part in the split of its shard. It takes a {@link Census} of the slots that
+ * leave, so that both halves start with exact counts; commits the split as a round; and then, in
+ * each half, deletes the {@link ForeignData}.
+ *
+ * <p>A loader does the reading, and the sweep's rounds do the writing. Nothing is remembered but
+ * what is in the store, so a new leader continues by itself.
+ */
+final class Splitter {
+    private record Progress(int keys, List<Effects.Changes> deletions) {}
+
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final LogKV store;
+    private final Splitting shard;
+    private final Loaders loaders;
+    private final long stepBytesMax;
+    private @Nullable Census census;
+    private @Nullable CompletableFuture<Progress> loading;
+    private boolean hasSplit;
+
+    Splitter(Lane lane, LogKV store, Splitting shard, Loaders loaders, long stepBytesMax) {
+        this.lane = lane;
+        this.store = store;
+        this.shard = shard;
+        this.loaders = loaders;
+        this.stepBytesMax = stepBytesMax;
+        keyspace = lane.keyspace();
+    }
+
+    /**
+     * Takes the next step at the start of a round. Returns false if the round may write no more.
+     */
+    boolean run(Dispatcher dispatcher) {
+        hasSplit = false;
+        if (shard.leftovers() == Leftovers.NONE && shard.wanted() == null) {
+            reset();
+        } else if (keyspace.overlay().bytes() == 0 && (loading == null || loading.isDone())) {
+            CacheOnly.suspend(
+                    () -> {
+                        if (!dispatcher.runInternal(this::step)) {
+                            reset();
+                        }
+                    });
+        }
+        return !hasSplit;
+    }
+
+    /** Returns whether the next step can follow the round that has just run. */
+    boolean isDue() {
+        return loading == null
+                && shard.leftovers() == Leftovers.DATA
+                && keyspace.overlay().bytes() > 0;
+    }
+
+    /** Starts over, as it must if the store may have changed other than by this lane. */
+    void reset() {
+        try (Census _ = census) {
+            census = null;
+            loading = null;
+        }
+    }
+
+    private void step() {
+        Progress progress = loading == null ? null : loading.join();
+        loading = null;
+        if (progress != null) {
+            shard.addProgress(progress.keys());
+        }
+        switch (shard.leftovers()) {
+            case COUNTED_DATA -> count(keyspace.slots(), this::correctCounts);
+            case DATA -> dropForeignData(progress);
+            case NONE -> {
+                SlotRange wanted = shard.wanted();
+                if (wanted != null) {
+                    count(wanted, counts -> split(wanted, counts));
+                }
+            }
+        }
+    }
+
+    private void count(SlotRange slots, Consumer<Database.Counts> onResult) {
+        Census current = census;
+        if (current == null || !current.slots().equals(slots)) {
+            reset();
+            census = new Census(keyspace, store, slots);
+        } else if (!current.isComplete()) {
+            load(() -> new Progress(current.advance(), List.of()));
+        } else {
+            Database.Counts counts = current.result();
+            reset();
+            if (counts != null) {
+                onResult.accept(counts);
+            }
+        }
+    }
+
+    private void correctCounts(Database.Counts counts) {
+        Census.conclude(keyspace, counts);
+        setLeftovers(Leftovers.DATA);
+    }
+
+    private void split(SlotRange slots, Database.Counts counts) {
+        String objection = keyspace.objectionToSplit();
+        if (objection != null) {
+            shard.abandon(objection);
+            return;
+        }
+        Keyspace child = fork();
+        Census.conclude(child, counts);
+        Census.conclude(keyspace, keyspace.database(0).counts().minus(counts));
+        shard.splitWithRound(slots, child.overlay().drain().buckets());
+        hasSplit = true;
+    }
+
+    private void dropForeignData(@Nullable Progress progress) {
+        if (progress == null) {
+            Keyspace own = fork();
+            load(() -> findDeletions(own));
+        } else if (progress.keys() == 0) {
+            setLeftovers(Leftovers.NONE);
+        } else {
+            for (Effects.Changes changes : progress.deletions()) {
+                BucketView bucket = keyspace.overlay().bucket(changes.bucket());
+                changes.deletedRanges().forEach(bucket::deleteRange);
+                changes.writes().forEach(write -> bucket.delete(write.key()));
+            }
+        }
+    }
+
+    private Progress findDeletions(Keyspace own) {
+        try {
+            return new Progress(
+                    ForeignData.dropSome(own, stepBytesMax), own.overlay().drain().buckets());
+        } finally {
+            own.overlay().drain(); // closes its cursors after a failure
+        }
+    }
+
+    private void setLeftovers(Leftovers leftovers) {
+        keyspace.overlay()
+                .bucket(Replica.STATE_BUCKET)
+                .put(Text.bytes(Leftovers.KEY), leftovers.encode());
+    }
+
+    private Keyspace fork() {
+        var overlay = new Overlay(store, Long.MAX_VALUE);
+        overlay.begin();
+        return keyspace.fork().apply(overlay);
+    }
+
+    private void load(Supplier<Progress> work) {
+        loading =
+                CompletableFuture.supplyAsync(
+                        work,
+                        task -> loaders.add(new Loaders.Load(List.of(task), lane::scheduleSweep)));
+    }
+}
