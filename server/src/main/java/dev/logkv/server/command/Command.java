@@ -115,6 +115,18 @@ public final class Command {
         return scope == Scope.KEY && !has(Flag.RUNS_SCRIPT) && !has(Flag.ON_LIBRARIES);
     }
 
+    /**
+     * Returns whether it works on the shard of its keys, never blocks, and leaves its connection as
+     * it is. The next request can then be admitted before this one has run. Functions do not
+     * qualify: all shards share their variables, which cannot be undone.
+     */
+    public boolean isShardLocal() {
+        return scope == Scope.KEY
+                && route == Route.BY_KEYS
+                && !has(Flag.BLOCKING)
+                && !has(Flag.CALLS_FUNCTION);
+    }
+
     /** Returns whether a request has the option that makes it wait, as {@code XREAD BLOCK} does. */
     public boolean asksToBlock(byte[][] request) {
         return blockOption.test(request);

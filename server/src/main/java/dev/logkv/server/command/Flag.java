@@ -37,6 +37,8 @@ public enum Flag {
     REPORTS_STATISTICS,
     /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
     NOT_QUEUED,
+    /** It makes its client queue the following commands. */
+    BEGINS_TRANSACTION,
     /**
      * It runs its client's queued commands, whose keys and effects count as its own. Rejecting it
      * ends the transaction.
@@ -56,6 +58,8 @@ public enum Flag {
     NEEDS_SCRIPTS,
     /** It runs a script, whose calls are checked one by one. */
     RUNS_SCRIPT,
+    /** It has the source of its script, which later commands may name by its digest. */
+    CACHES_SCRIPT,
     /** Scripts may call it, although it does not work on stored data. */
     IN_SCRIPTS,
     /** It looks up a function, so even without keys it must run on a shard. */

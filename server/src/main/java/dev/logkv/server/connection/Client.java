@@ -28,6 +28,12 @@ public final class Client implements Transport.Receiver {
     private final Clients clients;
     private final Intake intake;
 
+    /** Null unless it runs a part of another client's pipeline. */
+    private final @Nullable Branch branch;
+
+    /** Null unless it waits for the branches of its own pipeline. */
+    private @Nullable Fanout fanout;
+
     private ClientState state = Plain.IDLE;
     private @Nullable Owner owner;
 
@@ -49,6 +55,21 @@ public final class Client implements Transport.Receiver {
         output = new ClientOutput(transport);
         connectedMillis = clients.millis();
         activeMillis = connectedMillis;
+        branch = null;
+    }
+
+    /** Creates the runner of a branch. {@link Clients} knows and limits only the original. */
+    Client(Client original, Branch branch) {
+        this.branch = branch;
+        id = original.id;
+        transport = branch;
+        clients = original.clients;
+        intake = original.intake;
+        session = original.session.copy();
+        input = new ClientInput(branch, clients.bulkBytesMax());
+        output = new ClientOutput(branch);
+        connectedMillis = original.connectedMillis;
+        activeMillis = original.activeMillis;
     }
 
     /** Returns the client that sent a command. */
@@ -74,6 +95,11 @@ public final class Client implements Transport.Receiver {
 
     public ClientOutput output() {
         return output;
+    }
+
+    /** Returns the branch whose runner it is, or null for a connection. */
+    public @Nullable Branch branch() {
+        return branch;
     }
 
     public ClientState state() {
@@ -115,6 +141,7 @@ public final class Client implements Transport.Receiver {
     public long retainedBytes() {
         return input.retainedBytes()
                 + session.retainedBytes()
+                + (fanout == null ? 0 : fanout.bytes())
                 + (state instanceof Waiting waiting ? waiting.bytes() : 0);
     }
 
@@ -160,7 +187,9 @@ public final class Client implements Transport.Receiver {
             // The peer has probably gone, and an element that was popped for it would be lost.
             disconnect(null);
         }
-        if (state == Plain.IDLE && !hasBacklog()) {
+        if (fanout != null) {
+            fanout.resumePostponed();
+        } else if (state == Plain.IDLE && !hasBacklog()) {
             Owner lane = owner != null ? owner : admit();
             if (lane != null) {
                 lane.enqueue(this);
@@ -171,7 +200,7 @@ public final class Client implements Transport.Receiver {
 
     /** Admits the next request outside any lane, and returns its lane. */
     private @Nullable Owner admit() {
-        Pending next = intake.admit(this, null);
+        Pending next = admitIn(null);
         if (next == null) {
             clients.limitInput(this); // an argument that has begun is allocated at its full length
             return null;
@@ -185,12 +214,34 @@ public final class Client implements Transport.Receiver {
      * lane; one for another lane remains {@linkplain ClientInput#hasPending pending}.
      */
     public @Nullable Request nextRequest(Owner lane) {
-        Pending next = intake.admit(this, lane);
+        Pending next = admitIn(lane);
         if (next != null && !lane.equals(next.lane())) {
             input.hold(next);
             return null;
         }
         return next == null ? null : next.request();
+    }
+
+    private @Nullable Pending admitIn(@Nullable Owner lane) {
+        if (branch != null) {
+            session.setUser(branch.fanout().client().session.user()); // users may be reloaded
+        }
+        return intake.admit(this, lane);
+    }
+
+    /** Makes it wait for a new fanout, which the caller fills and starts. No lane may own it. */
+    public Fanout beginFanout(Pending first, int shard) {
+        var begun = new Fanout(this, clients, first, shard);
+        fanout = begun;
+        beginWait(
+                new Waiting(
+                        Reason.FANOUT,
+                        0,
+                        () -> {
+                            fanout = null;
+                            begun.cancel();
+                        }));
+        return begun;
     }
 
     /** Keeps it in a lane until the matching {@link #unpin}. No other lane may own it. */
@@ -249,7 +300,7 @@ public final class Client implements Transport.Receiver {
         }
         assert state == Plain.IDLE || isRunning() : state;
         state = waiting;
-        clients.countWaiting(waiting.reason(), 1);
+        countWaiting(waiting.reason(), 1);
     }
 
     /** Ends its wait, if it has one. The caller then replies or {@linkplain #wake wakes} it. */
@@ -257,7 +308,7 @@ public final class Client implements Transport.Receiver {
         if (state instanceof Waiting waiting) {
             state = Plain.IDLE;
             activeMillis = clients.millis();
-            clients.countWaiting(waiting.reason(), -1);
+            countWaiting(waiting.reason(), -1);
             waiting.release().run();
         }
     }
@@ -291,10 +342,12 @@ public final class Client implements Transport.Receiver {
 
     /** Closes the connection after its unsent replies and a final error, if one is given. */
     public void disconnect(@Nullable String error) {
+        // In a fanout, the error could pass for the reply to a request that has been applied.
+        boolean isInFanout = fanout != null || branch != null;
         end();
         submit(
                 outbox -> {
-                    if (error != null) {
+                    if (error != null && !isInFanout) {
                         outbox.error(this, error);
                     }
                     outbox.close(this);
@@ -310,6 +363,17 @@ public final class Client implements Transport.Receiver {
         clients.countInput(this);
     }
 
+    private void countWaiting(Reason reason, int difference) {
+        if (reason == Reason.FANOUT) {
+            return;
+        }
+        if (branch == null) {
+            clients.countWaiting(reason, difference);
+        } else {
+            branch.fanout().countWaiting(reason, difference);
+        }
+    }
+
     private boolean waitsFor(Reason reason) {
         return state instanceof Waiting waiting && waiting.reason() == reason;
     }
@@ -318,7 +382,7 @@ public final class Client implements Transport.Receiver {
      * Returns whether it must read its replies before it runs more requests. Some send a whole
      * pipeline before they read, so it continues while its queued input is larger than its output.
      */
-    private boolean hasBacklog() {
+    boolean hasBacklog() {
         return output.unreadBytes() > BACKLOG_BYTES && output.unreadBytes() > input.queuedBytes();
     }
 }

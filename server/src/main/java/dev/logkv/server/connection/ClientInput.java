@@ -26,7 +26,10 @@ public final class ClientInput {
     private final ArrayDeque<byte[][]> ahead = new ArrayDeque<>(0);
     private long aheadBytes;
 
-    /** Whether nothing may be parsed until the requests ahead have run. */
+    /** How many of the requests ahead {@link #lookAhead} has shown. */
+    private int shown;
+
+    /** Whether it shows no more until those have run. */
     private boolean isAheadClosed;
 
     /** The error that follows the requests ahead. */
@@ -43,14 +46,13 @@ public final class ClientInput {
 
     /** Parses the next request, or returns null if it has not arrived completely. */
     public byte @Nullable [][] parse(boolean isAuthenticated) throws ProtocolException {
-        byte[][] request = ahead.poll();
-        if (request != null) {
-            aheadBytes -= RequestParser.heapBytes(request);
-            return request;
+        if (!ahead.isEmpty()) {
+            return takePeeked();
         }
         if (aheadError != null) {
             throw aheadError;
         }
+
         isAheadClosed = false;
         return parser.next(isAuthenticated);
     }
@@ -61,20 +63,49 @@ public final class ClientInput {
      * @param visitor returns false for a request that must run before the next is parsed
      */
     public void lookAhead(Predicate<byte[][]> visitor) {
+        int[] index = {0};
+        peek(
+                isAheadClosed ? 0 : AHEAD_MAX,
+                request -> {
+                    if (index[0]++ == shown) {
+                        shown++;
+                        isAheadClosed = !visitor.test(request);
+                    }
+                    return !isAheadClosed;
+                });
+    }
+
+    /** Like {@link #lookAhead}, but always starts with the next request. */
+    public void peek(int countMax, Predicate<byte[][]> visitor) {
+        int count = 0;
+        for (byte[][] request : ahead) {
+            if (count++ == countMax || !visitor.test(request)) {
+                return;
+            }
+        }
         try {
-            while (!isAheadClosed && ahead.size() < AHEAD_MAX && aheadBytes < QUEUED_BYTES_MAX) {
+            while (aheadError == null && ahead.size() < countMax && aheadBytes < QUEUED_BYTES_MAX) {
                 byte[][] request = parser.next(true);
                 if (request == null) {
                     return;
                 }
-                ahead.add(request);
-                aheadBytes += RequestParser.heapBytes(request);
-                isAheadClosed = !visitor.test(request);
+                append(request);
+                if (!visitor.test(request)) {
+                    return;
+                }
             }
         } catch (ProtocolException e) {
             aheadError = e;
-            isAheadClosed = true;
         }
+    }
+
+    /** Removes the next request, which {@link #peek} has shown. */
+    public byte[][] takePeeked() {
+        byte[][] request = ahead.remove();
+        aheadBytes -= RequestParser.heapBytes(request);
+        isAheadClosed &= shown > 0;
+        shown = Math.max(0, shown - 1);
+        return request;
     }
 
     /** Keeps a request as the next to run. */
@@ -113,6 +144,11 @@ public final class ClientInput {
 
     void append(byte[] bytes) {
         parser.append(bytes);
+    }
+
+    void append(byte[][] request) {
+        ahead.add(request);
+        aheadBytes += RequestParser.heapBytes(request);
     }
 
     void end() {

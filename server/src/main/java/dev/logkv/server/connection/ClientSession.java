@@ -267,6 +267,28 @@ public final class ClientSession {
         };
     }
 
+    /** Returns a session with the same settings and transaction, but without watched keys. */
+    public ClientSession copy() {
+        assert isCopyable();
+        var copy = new ClientSession(user);
+        copy.database = database;
+        copy.resp3 = resp3;
+        copy.name = name;
+        copy.libraryName = libraryName;
+        copy.libraryVersion = libraryVersion;
+        copy.noEvict = noEvict;
+        copy.noTouch = noTouch;
+        copy.readOnly = readOnly;
+        copy.transaction = transaction;
+        copy.lastCommand = lastCommand;
+        return copy;
+    }
+
+    /** Returns whether commands on data would do the same with a {@link #copy}. */
+    boolean isCopyable() {
+        return tracker == null && !isMuted() && (transaction == null || watched.isClear());
+    }
+
     /** Returns whether the reply to the current request is discarded. */
     boolean isMuted() {
         return requestNumber <= lastMutedRequest;

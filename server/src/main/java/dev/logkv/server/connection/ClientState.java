@@ -51,14 +51,16 @@ public sealed interface ClientState {
         /** The data that its request has missed in the cache. It is <i>parked</i>. */
         DISK,
         /** The end of a write stall. */
-        STALL;
+        STALL,
+        /** The other parts of a {@link Fanout}. */
+        FANOUT;
 
         /**
          * Returns whether the wait is visible to clients, and may last indefinitely. Any other is
          * only the server being slow.
          */
         public boolean blocks() {
-            return this != DISK && this != STALL;
+            return this != DISK && this != STALL && this != FANOUT;
         }
     }
 }

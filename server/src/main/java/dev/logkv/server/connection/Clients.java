@@ -211,7 +211,9 @@ public final class Clients {
 
     /** Updates the memory that a client's input takes. */
     void countInput(Client client) {
-        inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
+        if (client.branch() == null) {
+            inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
+        }
     }
 
     void countWaiting(ClientState.Reason reason, int difference) {
@@ -224,6 +226,10 @@ public final class Clients {
 
     /** Queues output for a client. Clients that leave too much unread are disconnected. */
     void write(Client client, byte[] bytes, int from, int count) {
+        if (client.branch() != null) {
+            client.transport().write(bytes, from, count); // counted for its connection
+            return;
+        }
         ClientOutput output = client.output();
         while (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
             if (!client.transport().catchUp()) {

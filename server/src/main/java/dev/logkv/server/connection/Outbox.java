@@ -249,7 +249,12 @@ public final class Outbox {
             switch (outputs.get(i)) {
                 case Reply reply when errors != null && reply.dependence() != null ->
                         sendError(reply, errors.apply(Objects.requireNonNull(reply.dependence())));
-                case Reply reply -> i = sendReplies(reply, i, errors == null);
+                case Reply reply ->
+                        i =
+                                sendReplies(
+                                        reply,
+                                        i,
+                                        errors == null && reply.client().branch() == null);
                 case Message message when errors != null && message.dependent() -> {}
                 case Message message ->
                         message.receivers().forEach(client -> send(client, message));
@@ -293,6 +298,10 @@ public final class Outbox {
     private void add(Client client, int from, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
+        }
+        Branch branch = client.branch();
+        if (branch != null) {
+            branch.countQueued(replies.position() - from);
         }
         hold(client);
         outputs.add(

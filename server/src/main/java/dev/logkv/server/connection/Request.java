@@ -22,7 +22,7 @@ public sealed interface Request {
      * @param shard the slots that this slot's shard had then
      * @param nextScanSlot see {@link Caller#nextScanSlot}
      * @param gather its progress, if it runs on several shards
-     * @param retry null unless it has parked
+     * @param retry null in its first attempt
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Run(
@@ -46,6 +46,16 @@ public sealed interface Request {
             return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
                     ? transaction.queue().stream().anyMatch(queued -> kind.test(queued.command()))
                     : kind.test(command);
+        }
+
+        /**
+         * Returns whether it was routed to a shard, and runs only {@linkplain Command#isShardLocal
+         * local} commands, for which a {@linkplain ClientSession#copy copy} of its session will do.
+         */
+        public boolean isShardLocal(ClientSession session) {
+            return slot != Slots.NONE
+                    && session.isCopyable()
+                    && !runs(session, each -> !each.isShardLocal());
         }
 
         public Run at(int slot, SlotRange shard, int nextScanSlot) {

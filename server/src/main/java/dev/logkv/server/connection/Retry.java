@@ -1,8 +1,8 @@
 package dev.logkv.server.connection;
 
 /**
- * What a request keeps between its attempts, once it has waited for the disk. Confined to the event
- * loop, except for {@link #giveUp}.
+ * What a request keeps between its attempts, once it has parked or was postponed. Confined to the
+ * event loop, except for {@link #giveUp}.
  */
 public final class Retry {
     private final long seed;

@@ -44,6 +44,11 @@ public final class WatchedKeys {
         return watches.keySet();
     }
 
+    /** Returns whether nothing here can make a transaction fail. */
+    public boolean isClear() {
+        return watches.isEmpty() && !isDirty;
+    }
+
     /** Returns whether a key has changed or expired. */
     public boolean isDirty(long now) {
         return isDirty || earliestDeadline < now;

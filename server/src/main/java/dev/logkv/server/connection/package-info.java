@@ -8,8 +8,15 @@
  * requests, although each lane commits at its own pace. One rule ensures that: a lane <i>pins</i> a
  * client while the client is in its queue, is blocked on its keys, or has a job or an unsent reply
  * there, and a pinned client enters no other lane. A client thus has replies in at most one {@link
- * dev.logkv.server.connection.Outbox}, and its commands take effect in order too. The price is one
- * commit's delay for a pipeline that changes shards.
+ * dev.logkv.server.connection.Outbox}, and its commands take effect in order too.
+ *
+ * <p><b>A pipeline over several shards</b> would thus wait for a commit at each change of shard.
+ * Instead, a {@link dev.logkv.server.connection.Fanout} divides a stretch of it among
+ * <i>branches</i>, one per shard. Each is a client of its own, to which that rule applies, and the
+ * fanout puts their replies back in order. A request whose reply is too large to wait for earlier
+ * ones is undone and <i>postponed</i>. The oldest request is postponed only while the client does
+ * not read, so a fanout always ends. Clients with tracking do not fan out, because an invalidation
+ * could overtake a reply that waits.
  *
  * <p><b>Waiting.</b> A request that cannot finish now puts its client into {@link
  * dev.logkv.server.connection.ClientState.Waiting}. If the request has not run, the client keeps it

@@ -1,5 +1,6 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.CACHES_SCRIPT;
 import static dev.logkv.server.command.Flag.NEEDS_SCRIPTS;
 import static dev.logkv.server.command.Flag.RUNS_SCRIPT;
 import static dev.logkv.server.command.Permission.READ;
@@ -34,7 +35,7 @@ public final class ScriptCommands {
         KeyPositions keys = KeyPositions.counted(2);
         group.script("eval", -3, "script" + INPUT)
                 .keys(keys, READ_WRITE)
-                .ordinary()
+                .ordinary(CACHES_SCRIPT)
                 .runs(self, ScriptCommands::eval);
         group.script("evalsha", -3, "sha1" + INPUT)
                 .keys(keys, READ_WRITE)
@@ -42,7 +43,7 @@ public final class ScriptCommands {
                 .runs(self, ScriptCommands::evalSha);
         group.read("eval_ro", -3, "script" + INPUT)
                 .keys(keys, READ)
-                .ordinary(RUNS_SCRIPT)
+                .ordinary(RUNS_SCRIPT, CACHES_SCRIPT)
                 .runs(self, ScriptCommands::eval);
         group.read("evalsha_ro", -3, "sha1" + INPUT)
                 .keys(keys, READ)

@@ -1,5 +1,6 @@
 package dev.logkv.server.control;
 
+import static dev.logkv.server.command.Flag.BEGINS_TRANSACTION;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.NEEDS_SESSION;
 import static dev.logkv.server.command.Flag.NOT_QUEUED;
@@ -24,6 +25,7 @@ import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Postponed;
 
 /** The commands of transactions. A transaction runs as one command, and so commits atomically. */
 public final class TransactionCommands {
@@ -33,7 +35,7 @@ public final class TransactionCommands {
         Rows group = table.group(Group.TRANSACTIONS);
         group.connection("multi", 1, "")
                 .noKeys()
-                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION)
+                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, BEGINS_TRANSACTION)
                 .routed(Route.CURRENT_LANE)
                 .runs(TransactionCommands::multi);
         group.connection("exec", 1, "")
@@ -74,9 +76,9 @@ public final class TransactionCommands {
         WatchedKeys watched = session.detachTransaction();
         try {
             run(call, transaction, watched.isDirty(call.now()));
-        } catch (CacheMiss miss) {
+        } catch (CacheMiss | Postponed e) {
             session.restoreTransaction(transaction, watched);
-            throw miss;
+            throw e;
         } finally {
             if (session.transaction() == null) {
                 watched.clear();

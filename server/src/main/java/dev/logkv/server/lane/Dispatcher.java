@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Wait;
+import dev.logkv.server.connection.Branch;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState;
 import dev.logkv.server.connection.ClientState.Reason;
@@ -29,6 +30,8 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Postponed;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -158,8 +161,12 @@ final class Dispatcher {
         Wait wait = null;
         boolean wrote = false;
         long startNanos = timer.nanos();
+        Branch branch = client.branch();
         try {
-            CacheMiss miss = savepoints.invoke(execution, call);
+            CacheMiss miss =
+                    branch == null
+                            ? savepoints.invoke(execution, call)
+                            : savepoints.invoke(execution, call, branch.nextReplyBytesMax());
             if (miss != null) {
                 parking.park(lane, execution, miss, timer.restart() - startNanos);
                 return;
@@ -168,6 +175,10 @@ final class Dispatcher {
             wrote = execution.hasWritten();
         } catch (CommandException e) {
             outbox.replaceWithError(from, e.reply());
+        } catch (Postponed _) {
+            timer.restart();
+            Objects.requireNonNull(branch).postpone(execution.repetition());
+            return;
         }
         roundHasWrites |= wrote;
         statistics.add(Counter.KEYSPACE_HITS, keyspace.hits() - hits);

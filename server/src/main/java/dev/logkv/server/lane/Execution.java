@@ -7,6 +7,7 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Slots;
@@ -188,6 +189,11 @@ public final class Execution implements ClientCaller {
 
     Run request() {
         return request;
+    }
+
+    /** Returns the request for another attempt, with the same random choices. */
+    Run repetition() {
+        return request.retry() == null ? request.with(new Retry(seed)) : request;
     }
 
     long seed() {

@@ -16,6 +16,7 @@ import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.storage.Overlay;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -75,6 +76,7 @@ final class Savepoints {
      * Runs a handler. Returns null, or the miss for which it was undone and its request must park.
      *
      * @throws CommandException for any failure, which has been undone
+     * @throws Postponed after undoing it
      */
     @Nullable CacheMiss invoke(Execution execution, Call call) {
         long seed = execution.nextSeed();
@@ -98,6 +100,16 @@ final class Savepoints {
         }
         parking.readInline(() -> attempt(execution, call, seed, false));
         return null;
+    }
+
+    /** The same for a request that is postponed if its reply exceeds a size. */
+    @Nullable CacheMiss invoke(Execution execution, Call call, long replyBytesMax) {
+        call.reply().postponeAbove(replyBytesMax);
+        try {
+            return invoke(execution, call);
+        } finally {
+            call.reply().postponeAbove(Long.MAX_VALUE);
+        }
     }
 
     /** Implements {@link Execution#runNested}. */
@@ -191,11 +203,17 @@ final class Savepoints {
             overlay.rollBack();
             events.subList(eventCount, events.size()).clear();
             execution.undoTo(undoCount);
-            if (e instanceof CacheMiss || (!spills && shouldSpill(command))) {
+            if (e instanceof CacheMiss
+                    || e instanceof Postponed
+                    || (!spills && shouldSpill(command))) {
                 call.reply().truncate(from);
                 keyspace.resetLookups(hits, misses);
                 if (e instanceof CacheMiss miss) {
                     return miss;
+                }
+                if (e instanceof Postponed) {
+                    tally.discard();
+                    throw e;
                 }
                 forbidParking(execution);
                 CacheOnly.suspend(() -> attempt(execution, call, seed, true));

@@ -1,5 +1,6 @@
 package dev.logkv.server.resp;
 
+import dev.logkv.server.spi.Postponed;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ public final class ReplyBuffer {
     private byte[] bytes = new byte[FIRST_CAPACITY];
     private int length;
     private int replyStart;
+    private int allowedBytes;
     private boolean resp3;
 
     public ReplyBuffer(int replyBytesMax) {
@@ -37,6 +39,7 @@ public final class ReplyBuffer {
      */
     public ReplyBuffer(int replyBytesMax, int retainedCapacityMax) {
         this.replyBytesMax = replyBytesMax;
+        allowedBytes = replyBytesMax;
         this.retainedCapacityMax = retainedCapacityMax;
     }
 
@@ -45,6 +48,11 @@ public final class ReplyBuffer {
         resp3 = inResp3;
         replyStart = length;
         return length;
+    }
+
+    /** Makes replies past a size throw {@link Postponed}, if that size is below the limit. */
+    public void postponeAbove(long size) {
+        allowedBytes = Math.clamp(size, 0, replyBytesMax);
     }
 
     /** Returns whether the current top-level reply has used half of its limit. */
@@ -294,8 +302,10 @@ public final class ReplyBuffer {
     private void reserve(long more) {
         long needed = length + more;
         long limit = (long) replyStart + replyBytesMax;
-        if (needed > limit) {
-            throw CommandException.tooLarge("the reply", replyBytesMax);
+        if (needed - replyStart > allowedBytes) {
+            throw allowedBytes < replyBytesMax
+                    ? new Postponed()
+                    : CommandException.tooLarge("the reply", replyBytesMax);
         }
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, (int) needed, (int) limit));

@@ -65,7 +65,14 @@ public final class Admission implements Intake {
     public @Nullable Pending admit(Client client, @Nullable Owner current) {
         try {
             Pending held = client.input().takePending();
-            return held == null ? admitNext(client, current) : readmit(client, held, current);
+            Pending next =
+                    held == null ? admitNext(client, current) : readmit(client, held, current);
+            boolean fansOut =
+                    router != null
+                            && next != null
+                            && current == null
+                            && router.fanOut(client, next, commands);
+            return fansOut ? null : next;
         } catch (ProtocolException e) {
             client.disconnect(e.reply());
         } catch (RuntimeException | Error e) {

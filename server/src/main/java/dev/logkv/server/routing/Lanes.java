@@ -130,6 +130,10 @@ public final class Lanes {
         return stores.objectionToSplit();
     }
 
+    boolean isStopRequested() {
+        return stopRequested;
+    }
+
     Lane home() {
         return home;
     }

@@ -1,6 +1,7 @@
 package dev.logkv.server.routing;
 
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.ScanOptions;
@@ -71,6 +72,14 @@ final class Router {
         return slot == Slots.NONE
                 ? new Pending(request, laneWithoutKeys(client, request.command(), current))
                 : routeToSlot(client, at(topology, request, slot, 0), current);
+    }
+
+    /**
+     * See {@link Stretch#fanOut}. A stop in a fanout would drop the replies after the first gap.
+     */
+    boolean fanOut(Client client, Pending first, CommandTable commands) {
+        return !lanes.isStopRequested()
+                && Stretch.fanOut(client, first, commands, cluster.topology());
     }
 
     /**

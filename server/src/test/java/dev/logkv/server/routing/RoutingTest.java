@@ -193,7 +193,7 @@ class RoutingTest {
         HeldCommit commit = node.replica(0).awaitCommit();
 
         node.expect("PING", "+PONG");
-        node.expect("GET a", "nil");
+        node.client().runUntil("GET a", "1"::equals);
         commit.succeed();
 
         assertThat(List.of(client.read(), client.read(), client.read()))

@@ -1,0 +1,147 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.resp.RequestParser;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A stretch of a client's pipeline that runs on several shards at once. Each shard's requests go to
+ * a {@link Branch}. The client waits until all have replied, and gets the replies in the order of
+ * its requests.
+ */
+public final class Fanout {
+    /** The limit for the replies that wait for earlier ones. The branches get equal parts. */
+    private static final long HELD_BYTES_MAX = 2 << 20;
+
+    /** The estimated heap size of a branch without its requests. */
+    private static final int BRANCH_BYTES = 1 << 10;
+
+    private final Client client;
+    private final Clients clients;
+    private final Map<Integer, Branch> byShard = new LinkedHashMap<>();
+
+    /** The branch of each request whose reply the client does not have yet, in order. */
+    private final ArrayDeque<Branch> order = new ArrayDeque<>();
+
+    private long bytes;
+    private int blockedBranches;
+    private int parkedBranches;
+
+    /** Starts with an admitted request, which takes the client's transaction with it. */
+    Fanout(Client client, Clients clients, Pending first, int shard) {
+        this.client = client;
+        this.clients = clients;
+        Client runner = next(shard);
+        runner.input().hold(first);
+        bytes += runner.retainedBytes();
+        if (client.session().transaction() != null) {
+            client.session().endTransaction();
+        }
+    }
+
+    /** Moves the client's next {@linkplain ClientInput#peek peeked} request to a shard's branch. */
+    public void add(int shard) {
+        byte[][] request = client.input().takePeeked();
+        next(shard).input().append(request);
+        bytes += RequestParser.heapBytes(request);
+    }
+
+    public void start() {
+        byShard.values().forEach(branch -> branch.runner().wake());
+    }
+
+    Client client() {
+        return client;
+    }
+
+    /** Returns the heap size of the requests, and of the replies that wait for earlier ones. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns the limit for the unsent replies of each branch. */
+    long branchBytesMax() {
+        return client.hasBacklog()
+                ? 0
+                : Math.min(HELD_BYTES_MAX, clients.limits().commandBytesMax() / 8) / byShard.size();
+    }
+
+    /** Returns whether the client is ready for a reply, and the next one is that of a branch. */
+    boolean awaits(Branch branch) {
+        return branch.equals(order.peek()) && !client.hasBacklog();
+    }
+
+    /** Takes a branch's next reply, and writes all that no longer wait for an earlier one. */
+    void receive(Branch branch, byte[] source, int from, int count) {
+        if (branch.equals(order.peek())) {
+            write(source, from, count);
+        } else if (!order.isEmpty()) {
+            branch.held().add(Arrays.copyOfRange(source, from, from + count));
+            bytes += count;
+        }
+        while (!order.isEmpty() && !order.element().held().isEmpty()) {
+            byte[] reply = order.element().held().remove();
+            bytes -= reply.length;
+            write(reply, 0, reply.length);
+        }
+    }
+
+    /** Sends what was written, and lets the client continue after the last reply. */
+    void flush() {
+        if (client.hasEnded()) {
+            return;
+        }
+        client.output().flush();
+        if (order.isEmpty()) {
+            client.endWait();
+        }
+        clients.limitInput(client);
+        client.wake();
+    }
+
+    void resumePostponed() {
+        byShard.values().forEach(Branch::resumeIfPostponed);
+    }
+
+    /** Counts the client as blocked or parked while any branch is. */
+    void countWaiting(Reason reason, int difference) {
+        int before = reason.blocks() ? blockedBranches : parkedBranches;
+        if (reason.blocks()) {
+            blockedBranches += difference;
+        } else {
+            parkedBranches += difference;
+        }
+        clients.countWaiting(reason, Integer.signum(before + difference) - Integer.signum(before));
+    }
+
+    /** Drops the requests that have not run, and the replies that have not been written. */
+    void cancel() {
+        if (!order.isEmpty()) {
+            order.clear();
+            for (Branch branch : byShard.values()) {
+                branch.held().clear();
+                branch.runner().end();
+            }
+        }
+    }
+
+    private Client next(int shard) {
+        Branch branch = byShard.get(shard);
+        if (branch == null) {
+            branch = new Branch(this);
+            byShard.put(shard, branch);
+            bytes += BRANCH_BYTES;
+        }
+        order.add(branch);
+        return branch.runner();
+    }
+
+    private void write(byte[] source, int from, int count) {
+        Branch branch = order.remove();
+        branch.countWritten(count);
+        clients.write(client, source, from, count);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.logkv.server.routing;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Fanout;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Topology;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The next requests of a pipeline whose order matters only within each shard: {@linkplain
+ * Command#isShardLocal local} commands, and complete transactions of them. Any other request is a
+ * barrier. One topology divides the whole stretch, so the requests for a key stay together, and in
+ * order, if its shard splits.
+ */
+final class Stretch {
+    /** As many as a round runs. */
+    private static final int REQUESTS_MAX = 1024;
+
+    private static final int NO_SHARD = -1;
+
+    private final CommandTable commands;
+    private final Topology topology;
+    private final ClientSession session;
+
+    /** The shard of each request after the first. */
+    private final List<Integer> shards = new ArrayList<>();
+
+    private Command lastCommand;
+    private boolean cachesScript;
+
+    // The requests of a transaction whose end has not been seen, and their shard.
+    private int openRequests;
+    private int openShard = NO_SHARD;
+
+    private Stretch(CommandTable commands, Topology topology, ClientSession session, Run first) {
+        this.commands = commands;
+        this.topology = topology;
+        this.session = session;
+        lastCommand = first.command();
+        cachesScript = first.runs(session, command -> command.has(Flag.CACHES_SCRIPT));
+    }
+
+    /**
+     * Starts a {@link Fanout} if an admitted request begins a stretch with several shards, and
+     * returns whether it does. No lane may own the client.
+     */
+    static boolean fanOut(Client client, Pending first, CommandTable commands, Topology topology) {
+        if (topology.shards().size() == 1
+                || client.branch() != null
+                || client.input().queuedBytes() == 0
+                || !(first.request() instanceof Run run)
+                || !run.isShardLocal(client.session())) {
+            return false;
+        }
+        var stretch = new Stretch(commands, topology, client.session(), run);
+        client.input().peek(REQUESTS_MAX - 1, stretch::add);
+        int firstShard = topology.shardOf(run.slot()).index();
+        if (stretch.shards.stream().allMatch(shard -> shard == firstShard)) {
+            return false;
+        }
+        Fanout fanout = client.beginFanout(first, firstShard);
+        stretch.shards.forEach(fanout::add);
+        client.session().setLastCommand(stretch.lastCommand);
+        fanout.start();
+        return true;
+    }
+
+    /** Returns false for a barrier. */
+    private boolean add(byte[][] arguments) {
+        try {
+            Command command = commands.find(arguments);
+            CommandTable.checkArity(command, arguments);
+            if (command.has(Flag.BEGINS_TRANSACTION)) {
+                return openRequests++ == 0 && session.watched().isClear();
+            }
+            boolean endsTransaction = command.has(Flag.RUNS_TRANSACTION);
+            if (endsTransaction ? openShard == NO_SHARD : !addLocal(command, arguments)) {
+                return false;
+            }
+            if (++openRequests == 1 || endsTransaction) {
+                for (; openRequests > 0; openRequests--) {
+                    shards.add(openShard);
+                }
+                openShard = NO_SHARD;
+                lastCommand = command;
+            }
+            return true;
+        } catch (CommandException _) {
+            return false; // its admission will refuse it
+        }
+    }
+
+    private boolean addLocal(Command command, byte[][] arguments) {
+        // Clients send a script's source once, and its digest in the rest of the same pipeline.
+        boolean needsScript = command.has(Flag.RUNS_SCRIPT) && !command.has(Flag.CACHES_SCRIPT);
+        if (!command.isShardLocal() || (needsScript && cachesScript)) {
+            return false;
+        }
+        cachesScript |= command.has(Flag.CACHES_SCRIPT);
+        int slot = RequestSlots.of(command, arguments, topology.shards().size());
+        if (slot == Slots.NONE) {
+            return false;
+        }
+        int previous = openShard;
+        openShard = topology.shardOf(slot).index();
+        return previous == NO_SHARD || previous == openShard;
+    }
+}
