@@ -14,7 +14,9 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             RemoveCommand.class,
             RebalanceCommand.class,
-            MoveLeaderCommand.class
+            SplitCommand.class,
+            MoveLeaderCommand.class,
+            RecoverCommand.class
         },
         description =
                 "Connects to the client port of any node. 'logkv serve' founds a cluster, and adds"
@@ -33,6 +35,7 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "no command given: status, remove, rebalance or move-leader");
+                spec.commandLine(),
+                "no command given: status, remove, rebalance, split, move-leader or recover");
     }
 }

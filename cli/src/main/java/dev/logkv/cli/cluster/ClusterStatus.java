@@ -119,7 +119,8 @@ public record ClusterStatus(
                         .filter(copy -> copy.number("shard") == index)
                         .map(ClusterStatus::copy)
                         .toList(),
-                line.number("settled") != 0);
+                line.number("settled") != 0,
+                Long.parseLong(line.text("split_progress", Long.toString(Shard.NO_SPLIT))));
     }
 
     private static Copy copy(Line line) {

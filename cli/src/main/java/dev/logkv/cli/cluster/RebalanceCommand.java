@@ -12,8 +12,8 @@ import picocli.CommandLine.Mixin;
         header = "Spread replicas and leaders evenly over the nodes.",
         sortOptions = false,
         description = {
-            "Moves one replica or leader at a time while the cluster serves, until the numbers per"
-                    + " node differ by at most one. Run it after adding nodes. All nodes must be up.",
+            "Moves one replica or leader at a time while the cluster serves, until the nodes have"
+                    + " about as much data, and as many leaders. Run it after adding nodes or splitting. All nodes must be up.",
             "After Ctrl-C, the current move finishes by itself, and the same command continues."
         },
         footer = {"", "Examples:", "  logkv cluster rebalance --server db1:6379"})

@@ -32,6 +32,9 @@ final class StatusJson {
                     "warnings",
                     diagnosis.warnings(),
                     warning -> json.writeString(warning.text()));
+            if (!diagnosis.advice().isEmpty()) {
+                writeArray(json, "advice", diagnosis.advice(), json::writeString);
+            }
             writeArray(json, "members", status.members(), member -> write(json, member, diagnosis));
             writeArray(json, "shards", status.shards(), shard -> write(json, shard));
             json.writeEndObject();
@@ -68,6 +71,9 @@ final class StatusJson {
             json.writeStringProperty("leader", shard.leader());
         }
         json.writeBooleanProperty("settled", shard.isSettled());
+        if (shard.isSplitting()) {
+            json.writeNumberProperty("splitProgress", shard.splitProgress());
+        }
         writeArray(json, "assigned", shard.assigned(), json::writeString);
         writeArray(json, "replicas", shard.copies(), copy -> write(json, copy));
         json.writeEndObject();

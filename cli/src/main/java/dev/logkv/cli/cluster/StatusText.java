@@ -34,6 +34,7 @@ final class StatusText {
         if (warnings.isEmpty()) {
             lines.add(style.good("The cluster is healthy."));
         }
+        diagnosis.advice().forEach(advice -> lines.add("advice: " + advice));
         return lines;
     }
 
@@ -105,7 +106,9 @@ final class StatusText {
                             Long.toString(shard.term()),
                             shard.leader() == null
                                     ? "no leader"
-                                    : shard.isSettled() ? "settled" : "moving");
+                                    : shard.isSettled()
+                                            ? "settled"
+                                            : shard.isSplitting() ? "splitting" : "moving");
             if (shard.copies().isEmpty()) {
                 table.row(first.toArray(String[]::new));
             }

@@ -72,6 +72,12 @@ final class Watch {
         }
     }
 
+    /** Waits for a condition that may never hold, for as long as news takes to reach a node. */
+    void expect(Predicate<ClusterStatus> condition) {
+        long start = pace.nanos();
+        await(condition.or(_ -> pace.hasPassed(REFUSAL_TIME, start)));
+    }
+
     /**
      * Sends a request until a node accepts it, and returns the reply. After a failure it may have
      * taken effect, so it is repeated only when and if the status allows that.
@@ -84,6 +90,19 @@ final class Watch {
             Predicate<ClusterStatus> isDue,
             Predicate<ClusterStatus> isNeedless,
             String... command) {
+        return request(isDue, isNeedless, true, command);
+    }
+
+    /** Like {@link #request}, for one whose refusal is final also while shard 0 has no leader. */
+    void requestWithoutLeader(Predicate<ClusterStatus> isNeedless, String... command) {
+        request(_ -> true, isNeedless, false, command);
+    }
+
+    private @Nullable String request(
+            Predicate<ClusterStatus> isDue,
+            Predicate<ClusterStatus> isNeedless,
+            boolean needsLeader,
+            String[] command) {
         String refusal = "";
         long refusalNanos = pace.nanos();
         while (true) {
@@ -102,7 +121,7 @@ final class Watch {
                 // Shard 0 holds the placement, so its leader decides.
                 Shard first = status.shards().getFirst();
                 String latest = first.term() + " " + e.getMessage();
-                if (first.leader() == null || !latest.equals(refusal)) {
+                if ((first.leader() == null && needsLeader) || !latest.equals(refusal)) {
                     refusal = latest;
                     refusalNanos = pace.nanos();
                 } else if (pace.hasPassed(REFUSAL_TIME, refusalNanos)) {
@@ -159,7 +178,7 @@ final class Watch {
     private String state() {
         var state = new StringBuilder().append(status.version());
         for (Shard shard : moving()) {
-            state.append(" shard ").append(shard.index());
+            state.append(" shard ").append(shard.index()).append(' ').append(shard.splitProgress());
             for (Copy copy : shard.copies()) {
                 state.append(' ').append(ClusterStatus.shortId(copy.member())).append(' ');
                 state.append(
@@ -181,6 +200,11 @@ final class Watch {
                 "waiting for %s of %s shards to settle"
                         .formatted(moving.size(), status.shards().size()));
         for (Shard shard : moving) {
+            if (shard.isSplitting()) {
+                parts.add(
+                        "shard %s: %s keys counted or dropped"
+                                .formatted(shard.index(), Humanize.count(shard.splitProgress())));
+            }
             for (Copy copy : shard.copies()) {
                 String replica =
                         "shard %s on %s: ".formatted(shard.index(), status.name(copy.member()));

@@ -218,6 +218,60 @@ class MoveTest {
         assertThat(text(err)).contains("interrupted; the current move finishes by itself");
     }
 
+    @Test
+    void split_forgottenByANewLeader_isRepeatedAndShowsProgress() {
+        var statuses = new ArrayList<>(Collections.nCopies(6, status(1, three, shard("abc", ""))));
+        IntStream.range(0, 20)
+                .forEach(
+                        keys ->
+                                statuses.add(
+                                        status(
+                                                1,
+                                                three,
+                                                shard("abc", "settled=0 split_progress=" + keys))));
+        statuses.add(status(2, three, shard("abc", ""), shard("abc", "index=1")));
+        a.reports(statuses.toArray(String[]::new));
+        a.answers(_ -> MockNode.bulk("splitting shard 0"));
+
+        assertThatThrownBy(() -> run(watch -> new Splitting(watch, streams).run(2, false)))
+                .hasMessageContainingAll("cannot be undone", "--yes");
+        assertThat(run(watch -> new Splitting(watch, streams).run(2, true))).isZero();
+        assertThat(run(watch -> new Splitting(watch, streams).run(2, false))).isZero();
+        assertThatThrownBy(() -> run(watch -> new Splitting(watch, streams).run(1, true)))
+                .hasMessageContaining("cannot be merged");
+
+        assertThat(a.requests).containsExactly("CLUSTER SPLIT 2", "CLUSTER SPLIT 2");
+        assertThat(text(err)).contains("keys counted or dropped");
+    }
+
+    @Test
+    void recover_onceConfirmed_usesTheMostAdvancedSurvivor() {
+        String lost =
+                status(
+                        1,
+                        four,
+                        shard("a", "leader=-"),
+                        copy('b', "applied=95"),
+                        copy('c', "role=down applied=99"));
+        a.reports(lost, lost, status(2, four, shard("b", "")));
+
+        assertThatThrownBy(() -> run(watch -> new ShardRecovery(watch, streams).run(0, false)))
+                .hasMessageContainingAll(b.address(), "--yes");
+        assertThat(run(watch -> new ShardRecovery(watch, streams).run(0, true))).isZero();
+        assertThat(run(watch -> new ShardRecovery(watch, streams).run(0, true))).isZero();
+
+        assertThat(a.requests).containsExactly("CLUSTER RECOVER 0 " + id('b'));
+    }
+
+    @Test
+    void status_ofALargeShard_advisesASplitAndStaysHealthy() {
+        String small = status(1, three, shard("abc", ""));
+        var large = ClusterStatus.parse(small.replace("bytes=2048", "bytes=" + (65L << 30)));
+
+        assertThat(StatusJson.of(large)).contains("\"healthy\"", "logkv cluster split --shards 2");
+        assertThat(StatusJson.of(ClusterStatus.parse(small))).doesNotContain("advice");
+    }
+
     private String copying(int mib) {
         return status(
                 2,

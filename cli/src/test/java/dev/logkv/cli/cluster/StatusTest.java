@@ -165,7 +165,8 @@ class StatusTest {
 
     @Test
     void arguments_thatAreWrong_areRefusedBeforeConnecting() {
-        assertThat(Cli.run("cluster").err()).contains("status, remove, rebalance or move-leader");
+        assertThat(Cli.run("cluster").err())
+                .contains("status, remove, rebalance, split, move-leader or recover");
         assertThat(Cli.run("cluster", "status", "--server", "db1").err()).contains("not HOST:PORT");
         assertThat(run("--tls-key", "k").exitCode()).isEqualTo(2);
         assertThat(run("--tls-ca", temp.resolve("missing")).exitCode()).isEqualTo(5);

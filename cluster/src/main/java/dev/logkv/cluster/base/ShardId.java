@@ -5,13 +5,18 @@ import java.util.UUID;
 /**
  * Identifies a shard among those of all clusters.
  *
- * @param count the number of shards in the cluster
+ * @param generation tells its Raft groups apart: {@link #FOUNDED}, {@link #SPLIT}, or more after a
+ *     recovery
  */
-public record ShardId(UUID cluster, int index, int count) {
+public record ShardId(UUID cluster, int index, int generation) {
+    public static final int FOUNDED = 0;
+    public static final int SPLIT = 1;
+
     /** Returns the id of the Raft group, so that a node rejects the messages of other clusters. */
     public UUID group() {
         return new UUID(
-                cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() + index);
+                cluster.getMostSignificantBits() + generation,
+                cluster.getLeastSignificantBits() + index);
     }
 
     @Override

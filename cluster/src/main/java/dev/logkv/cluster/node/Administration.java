@@ -7,6 +7,7 @@ import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.LostMajority;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Planner;
 import dev.logkv.cluster.placement.Report;
@@ -24,7 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +68,9 @@ final class Administration {
         this.adopter = adopter;
     }
 
-    void start() {
+    /** Serves the requests. The supplier measures the shards' sizes. */
+    void start(Supplier<IntToLongFunction> sizes) {
+        peers.serve(PeerNetwork.Method.RECOVER, this::answerRecovery);
         peers.network().serve(PeerNetwork.Method.JOIN, this::join);
         serve(
                 PeerNetwork.Method.REMOVE,
@@ -84,7 +89,9 @@ final class Administration {
         serve(
                 PeerNetwork.Method.REBALANCE,
                 (_, planner, reply) ->
-                        reply.putString(Objects.requireNonNullElse(planner.rebalance(), "")));
+                        reply.putString(
+                                Objects.requireNonNullElse(
+                                        planner.weighing(sizes.get()).rebalance(), "")));
     }
 
     /** Asks a member to admit a node. Returns the placement that has it. */
@@ -112,6 +119,39 @@ final class Administration {
 
     void configure(String name, String value) {
         ask(PeerNetwork.Method.CONFIGURE, peers.request().putString(name).putString(value));
+    }
+
+    /** Shard 0 cannot commit its own recovery, so its survivor decides that. */
+    void recover(int shard, String survivor) {
+        ask(
+                shard == 0 ? () -> view.placement().member(survivor) : this::leader,
+                PeerNetwork.Method.RECOVER,
+                peers.request().putInt(shard).putString(survivor));
+    }
+
+    /** Returns whether {@link #recordSplit} is due. This never blocks. */
+    boolean knowsUnrecordedSplit() {
+        return leaderOfShard0() != null
+                && view.reports().unrecordedSplit(view.placement()).isPresent();
+    }
+
+    /**
+     * Gives a number to the shard that a split has made. Its slots and its parent's wait for that.
+     */
+    void recordSplit() {
+        change(
+                planner ->
+                        view.reports()
+                                .unrecordedSplit(planner.current())
+                                .ifPresent(
+                                        split -> {
+                                            Reports.Leader leader =
+                                                    view.reports().leader(split.shard());
+                                            planner.recordSplit(
+                                                    split.shard(),
+                                                    split.lastSlot(),
+                                                    leader == null ? null : leader.id());
+                                        }));
     }
 
     Optional<String> rebalance() {
@@ -246,6 +286,19 @@ final class Administration {
         }
     }
 
+    private synchronized void answerRecovery(Decoder request, Encoder reply) {
+        int shard = request.getInt();
+        String survivor = request.getString();
+        Consumer<Planner> recovery =
+                planner -> LostMajority.recover(planner, view.reports(), shard, survivor);
+        if (shard == 0) {
+            adopter.accept(plan(view.placement(), recovery));
+        } else {
+            change(recovery);
+        }
+        reply.putArray(view.placement().encode()).putArray(new Encoder().toBytes());
+    }
+
     private interface Change {
         void plan(Decoder request, Planner planner, Encoder reply);
     }
@@ -263,14 +316,19 @@ final class Administration {
 
     /** Sends a request to the leader of shard 0, which may be this node. Returns its result. */
     private Decoder ask(PeerNetwork.Method method, Encoder request) {
+        return ask(this::leader, method, request);
+    }
+
+    private Decoder ask(
+            Supplier<Placement.@Nullable Member> decider,
+            PeerNetwork.Method method,
+            Encoder request) {
         Decoder reply =
                 RetryException.retry(
                         clock,
                         PATIENCE,
                         () -> {
-                            Reports.Leader leader = view.reports().leader(0);
-                            Placement.Member member =
-                                    leader == null ? null : view.placement().member(leader.id());
+                            Placement.Member member = decider.get();
                             if (member == null) {
                                 throw noLeader();
                             }
@@ -297,6 +355,11 @@ final class Administration {
         var planner = new Planner(current, view.reports()::works, view.reports()::voters);
         change.accept(planner);
         return planner.result();
+    }
+
+    private Placement.@Nullable Member leader() {
+        Reports.Leader leader = view.reports().leader(0);
+        return leader == null ? null : view.placement().member(leader.id());
     }
 
     private @Nullable ShardReplica leaderOfShard0() {

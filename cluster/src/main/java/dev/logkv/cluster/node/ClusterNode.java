@@ -13,12 +13,14 @@ import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
 import dev.logkv.cluster.raft.RaftHost;
+import dev.logkv.cluster.replica.Clones;
 import dev.logkv.cluster.replica.DiskShare;
 import dev.logkv.cluster.replica.LocalShard;
 import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.SnapshotSource;
+import dev.logkv.cluster.replica.TermCheck;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
@@ -44,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +71,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private final Gossip gossip;
     private final Broadcast broadcast;
     private final Administration administration;
+    private final Growth growth;
     private final SnapshotSource snapshots;
     private final DiskProbe disk;
     private final NodeSettings.Policy policy;
@@ -93,6 +97,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     // The thread of the ticks only.
     private long exchangedNanos;
+    private CompletableFuture<?> recording = CompletableFuture.completedFuture(true);
 
     ClusterNode(
             NodeSettings settings,
@@ -120,12 +125,17 @@ final class ClusterNode implements Cluster, ReplicaListener {
                                         .diskBytesMax(storeBytesMax),
                         settings.memoryBytes(),
                         new Semaphore(1),
-                        settings.policy().electionTimeout());
+                        settings.policy().electionTimeout(),
+                        directory.node(),
+                        new Clones(directory.node()),
+                        this::hasAncestor,
+                        new TermCheck(peers));
         policy = settings.policy();
         view = new ClusterView(identity.id(), directory.placement(), clock);
         problems = new Problems(clock);
         disk = new DiskProbe(directory, view, clock);
-        gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt);
+        gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt, this::changed);
+        growth = new Growth(view, peers, this::replica);
         broadcast = new Broadcast(view, peers, clock);
         administration = new Administration(view, peers, clock, this::replica, this::adopt);
         snapshots =
@@ -144,7 +154,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
         observer = server;
         gossip.start();
         broadcast.start(server::received);
-        administration.start();
+        administration.start(growth::sizes);
+        growth.start(server, this::changed);
+        resources.terms().serve(this::replica);
         Placement placement = view.placement();
         for (int index = 0; index < placement.replicas().size(); index++) {
             if (placement.member(view.id()) != null
@@ -195,6 +207,16 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public CompletableFuture<Optional<String>> rebalance() {
         return refreshAfter(CompletableFuture.supplyAsync(administration::rebalance, chores));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> split(int count) {
+        return refreshAfter(CompletableFuture.supplyAsync(() -> growth.split(count), chores));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> recover(int shard, String memberId) {
+        return administer(() -> administration.recover(shard, memberId));
     }
 
     @Override
@@ -326,13 +348,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
             if (current.member(view.id()) == null && hasEnded.compareAndSet(false, true)) {
                 observer().removed();
             }
-            shards.values().removeIf(LocalShard::hasEnded);
-            for (int index = 0; index < current.replicas().size() && !hasEnded.get(); index++) {
-                if (current.replicas().get(index).contains(view.id())
-                        && !shards.containsKey(index)) {
-                    startShard(index);
-                }
-            }
+
             shards.values().forEach(LocalShard::watch);
             Report report = report();
             Reports reports = view.reports();
@@ -344,9 +360,15 @@ final class ClusterNode implements Cluster, ReplicaListener {
                     || clock.nanos() - exchangedNanos
                             >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
                 exchangedNanos = clock.nanos();
-                gossip.exchange(report);
+                gossip.exchange(report, hasChanged);
             }
             publishTopology(hasChanged);
+            startShards(current); // only now, so that the server's topology has them
+            if (recording.isDone() && administration.knowsUnrecordedSplit()) {
+                recording =
+                        CompletableFuture.runAsync(
+                                administration::recordSplit, Thread::startVirtualThread);
+            }
         } catch (RuntimeException | Error e) {
             fail("the node has failed", e);
         }
@@ -359,7 +381,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
         topologyNanos = clock.nanos();
         boolean hasNewLeader = false;
         for (Topology.Shard shard : after.shards()) {
-            if (!Objects.equals(shard.leader(), before.shards().get(shard.index()).leader())) {
+            if (shard.index() >= before.shards().size()
+                    || !Objects.equals(
+                            shard.leader(), before.shards().get(shard.index()).leader())) {
                 hasNewLeader = true;
                 if (view.id().equals(shard.leader())) {
                     Problems.logLater(
@@ -431,7 +455,37 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         .collect(
                                 Collectors.toMap(
                                         ShardReplica::shard,
-                                        replica -> replica.group().startIndex())));
+                                        replica -> replica.group().startIndex())),
+                running.stream()
+                        .flatMap(
+                                replica ->
+                                        Stream.ofNullable(
+                                                replica.splitting().report(view.placement())))
+                        .toList());
+    }
+
+    /** A node with a clone may be one of the shard's voters, even if it is not assigned. */
+    private void startShards(Placement placement) {
+        for (int index = 0; index < placement.replicas().size() && !hasEnded.get(); index++) {
+            LocalShard former = shards.get(index);
+            if (former != null && !former.hasEnded()) {
+                continue;
+            }
+            if (placement.replicas().get(index).contains(view.id())
+                    || resources.clones().has(placement.slots(index).first())
+                    || (former != null && former.isSuperseded())) {
+                startShard(index);
+            } else {
+                shards.remove(index);
+            }
+        }
+    }
+
+    private boolean hasAncestor(int shard) {
+        int slot = view.placement().slots(shard).first();
+        return IntStream.range(0, shard)
+                .mapToObj(shards::get)
+                .anyMatch(each -> each != null && each.mayHave(slot));
     }
 
     private void startShard(int index) {

@@ -7,6 +7,7 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
 import dev.logkv.cluster.raft.Voter;
+import dev.logkv.cluster.replica.Clones;
 import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.cluster.replica.ShardDirectory;
 import dev.logkv.server.spi.NodeSettings;
@@ -66,6 +67,7 @@ final class Founding {
             Placement placement,
             Consumer<LogKV> preparer)
             throws IOException {
+        new Clones(directory.node()).discardAll();
         int shards = placement.replicas().size();
         for (int index = 0; index < shards; index++) {
             List<String> assigned = placement.replicas().get(index);

@@ -3,14 +3,23 @@ package dev.logkv.cluster.node;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.cluster.placement.Extent;
+import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.replica.Applied;
 import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that stores can be the shards of a new cluster. */
@@ -33,23 +42,77 @@ final class FoundingStores {
                         "the store in %s was never a shard, so it cannot be shard %s of %s"
                                 .formatted(path, index, count));
             }
-        } else if (applied.shard().index() == index && applied.shard().count() > count) {
+        } else if (applied.extent().evenShards() == 0) {
+            throw new IllegalStateException(
+                    "the store in %s has only the slots %s. Restore every shard N to shards/N/store"
+                            .formatted(path, applied.slots()));
+        } else if (applied.shard().index() == index && applied.extent().evenShards() > count) {
             throw new IllegalStateException(
                     "the store in %s was shard %s of %s, but the directory lacks %s of them. Restore every shard N to shards/N/store, from the backups of other nodes"
                             .formatted(
                                     path,
                                     index,
-                                    applied.shard().count(),
-                                    applied.shard().count() - count));
-        } else if (applied.shard().index() != index || applied.shard().count() != count) {
+                                    applied.extent().evenShards(),
+                                    applied.extent().evenShards() - count));
+        } else if (applied.shard().index() != index || applied.extent().evenShards() != count) {
             throw new IllegalStateException(
                     "the store in %s was shard %s of %s, so it cannot be shard %s of %s. Restore every shard N to shards/N/store"
                             .formatted(
                                     path,
                                     applied.shard().index(),
-                                    applied.shard().count(),
+                                    applied.extent().evenShards(),
                                     index,
                                     count));
+        }
+    }
+
+    /**
+     * Returns the placement's settings with the slots of a directory's stores, or none unless one
+     * of them was split. A store from before a split loses the slots that another one has.
+     *
+     * @throws IllegalStateException if some slots have no store
+     */
+    static Map<String, String> settingsOf(Path directory, int shards) {
+        var extents = new ArrayList<Extent>();
+        for (int shard = 0; shard < shards; shard++) {
+            Path path = directory.resolve("shards", Integer.toString(shard), "store");
+            try (LogKV store = LogKV.openReadOnly(path)) {
+                Applied applied = applied(store, path);
+                if (applied == null) {
+                    return Map.of();
+                }
+                extents.add(applied.extent());
+            }
+        }
+        return extents.stream().allMatch(extent -> extent.evenShards() != 0)
+                ? Map.of()
+                : Placement.settingsOf(divide(extents.stream().map(Extent::slots).toList()));
+    }
+
+    private static List<SlotRange> divide(List<SlotRange> stored) {
+        var starts = new TreeSet<>(List.of(Topology.SLOTS));
+        for (SlotRange slots : stored) {
+            if (!starts.add(slots.first())) {
+                throw new IllegalStateException(
+                        "two stores have the slot %s. Restore every shard N to shards/N/store"
+                                .formatted(slots.first()));
+            }
+        }
+        checkNoGap(0, starts.first());
+        var divided = new ArrayList<SlotRange>();
+        for (SlotRange slots : stored) {
+            int end = Objects.requireNonNull(starts.higher(slots.first()));
+            checkNoGap(slots.last() + 1, end);
+            divided.add(new SlotRange(slots.first(), end - 1));
+        }
+        return divided;
+    }
+
+    private static void checkNoGap(int from, int to) {
+        if (from < to) {
+            throw new IllegalStateException(
+                    "no store has the slots %s. Restore every shard N to shards/N/store, from the backups of other nodes"
+                            .formatted(new SlotRange(from, to - 1)));
         }
     }
 

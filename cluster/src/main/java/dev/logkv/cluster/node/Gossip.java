@@ -53,6 +53,11 @@ final class Gossip {
     private final Supplier<Report> own;
     private final Consumer<Placement> adopter;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
+
+    /** The members for which there is news since their request in flight was sent. */
+    private final Set<String> outdated = ConcurrentHashMap.newKeySet();
+
+    private final Runnable onNews;
     private final Map<String, Outage> outages = new ConcurrentHashMap<>();
     private final Map<String, Long> runs = new ConcurrentHashMap<>();
     private final Map<String, Long> reconnectedNanos = new ConcurrentHashMap<>();
@@ -62,6 +67,7 @@ final class Gossip {
      *
      * @param own makes a current report of this node
      * @param adopter is given the newer placements that others send
+     * @param onNews learns that another node has a newer placement, which the next exchange fetches
      */
     Gossip(
             ClusterView view,
@@ -69,7 +75,9 @@ final class Gossip {
             RaftHost raft,
             NodeClock clock,
             Supplier<Report> own,
-            Consumer<Placement> adopter) {
+            Consumer<Placement> adopter,
+            Runnable onNews) {
+        this.onNews = onNews;
         this.view = view;
         this.peers = peers;
         this.raft = raft;
@@ -122,23 +130,18 @@ final class Gossip {
         peers.serve(PeerNetwork.Method.REPORT, this::answer);
     }
 
-    /** Sends a report to the members that have answered the last one. */
-    void exchange(Report report) {
-        Encoder request = report.details().writeTo(report.writeTo(peers.request()));
+    /**
+     * Sends a report to the members that have answered the last one, and news to the others later.
+     */
+    void exchange(Report report, boolean isNews) {
+        Encoder request = requestOf(report);
+        outdated.removeIf(id -> view.placement().member(id) == null);
         for (Map<String, ?> byId : List.of(outages, runs, reconnectedNanos)) {
             byId.keySet().removeIf(id -> view.placement().member(id) == null);
         }
         for (Placement.Member member : view.placement().members()) {
-            if (!member.id().equals(view.id()) && asking.add(member.id())) {
-                long sentNanos = clock.nanos();
-                var _ =
-                        peers.network()
-                                .send(
-                                        member.address().forNodes(),
-                                        PeerNetwork.Method.REPORT,
-                                        request)
-                                .thenAccept(reply -> receive(member, reply, sentNanos))
-                                .whenComplete((_, failure) -> answered(member, sentNanos, failure));
+            if (!member.id().equals(view.id()) && !ask(member, request) && isNews) {
+                outdated.add(member.id());
             }
         }
     }
@@ -161,11 +164,38 @@ final class Gossip {
         }
     }
 
+    private Encoder requestOf(Report report) {
+        return report.details().writeTo(report.writeTo(peers.request()));
+    }
+
+    /** Returns false if a request is in flight. */
+    private boolean ask(Placement.Member member, Encoder request) {
+        if (!asking.add(member.id())) {
+            return false;
+        }
+        long sentNanos = clock.nanos();
+        var _ =
+                peers.network()
+                        .send(member.address().forNodes(), PeerNetwork.Method.REPORT, request)
+                        .thenAccept(reply -> receive(member, reply, sentNanos))
+                        .whenComplete((_, failure) -> answered(member, sentNanos, failure));
+        return true;
+    }
+
     private void answer(Decoder request, Encoder reply) {
         Report theirs = Report.readFrom(request).withDetailsFrom(request);
         Placement placement = view.placement();
         if (placement.member(theirs.id()) != null && !theirs.id().equals(view.id())) {
+            Report last = view.reports().last(theirs.id());
             view.reports().add(theirs);
+            boolean hasNewPlacement =
+                    theirs.placementVersion()
+                            > Math.max(
+                                    placement.version(),
+                                    last == null ? 0 : last.placementVersion());
+            if (hasNewPlacement) {
+                onNews.run();
+            }
         }
         Report ours = own.get();
         ours.writeTo(reply)
@@ -224,5 +254,8 @@ final class Gossip {
                     Level.WARNING, member + " is unreachable: " + Problems.rootMessage(failure));
         }
         asking.remove(id);
+        if (outdated.remove(id) && failure == null) {
+            ask(member, requestOf(own.get()));
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.RaftHost;
 import dev.logkv.cluster.replica.DiskShare;
+import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeOpener {
     /** How long a joining node waits for the cluster, which may be starting at the same time. */
     private static final Duration JOIN_PATIENCE = Duration.ofSeconds(60);
-
-    /** Ratis caches the end of each log, and has a direct buffer that counts against -Xmx too. */
-    private static final long SHARD_HEAP_BYTES = 16 << 20;
 
     private NodeOpener() {}
 
@@ -88,7 +85,13 @@ public final class NodeOpener {
                                                         clock)
                                                 .run();
                                 default ->
-                                        Founding.found(directory, settings, id, shards, Map.of());
+                                        Founding.found(
+                                                directory,
+                                                settings,
+                                                id,
+                                                shards,
+                                                FoundingStores.settingsOf(
+                                                        settings.directory(), shards));
                             };
             directory.endCandidacy();
             new Hello(
@@ -190,13 +193,13 @@ public final class NodeOpener {
     }
 
     private static void checkHeap(int shards) {
-        if (shards * SHARD_HEAP_BYTES > Runtime.getRuntime().maxMemory()) {
+        if (shards * ShardReplica.HEAP_BYTES > Runtime.getRuntime().maxMemory()) {
             throw new IllegalStateException(
                     String.format(
                             Locale.ROOT,
                             "the first three nodes hold all %d shards, which needs a heap of at least %,d MiB; set -Xmx in LOGKV_JAVA_OPTIONS",
                             shards,
-                            (shards * SHARD_HEAP_BYTES) >> 20));
+                            (shards * ShardReplica.HEAP_BYTES) >> 20));
         }
     }
 

@@ -8,21 +8,22 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.base.UnusableException;
 import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.placement.Planner;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.RaftDirectory;
-import dev.logkv.cluster.replica.Applied;
+import dev.logkv.cluster.replica.Clones;
+import dev.logkv.cluster.replica.LogReplay;
 import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.cluster.replica.ShardDirectory;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.SlotRange;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,12 +165,21 @@ final class Recovery {
 
     private void checkShards(Placement old) throws IOException {
         var problems = new ArrayList<String>();
+        var clones = new Clones(directory.node());
+        var held = new ArrayList<SlotRange>();
         for (int index = 0; index < old.replicas().size(); index++) {
+            int slot = old.slots(index).first();
             if (isAbandoned(old.shard(index))) {
                 continue;
             }
-            try {
-                open(old.shard(index)).close();
+            if (clones.has(slot)) {
+                clones.moveTo(slot, directory.shard(old.shard(index)));
+            }
+            if (!hasStore(old, index) && held.stream().anyMatch(slots -> slots.contains(slot))) {
+                continue;
+            }
+            try (ReplicaStore store = open(old, index)) {
+                held.add(store.applied().slots());
             } catch (UnusableException e) {
                 problems.add(
                         "shard %s: %s (it was assigned to %s)"
@@ -195,12 +205,28 @@ final class Recovery {
         return Files.exists(files.root().resolve(ABANDONED)) && !Files.exists(files.store());
     }
 
-    private ReplicaStore open(ShardId shard) throws IOException, UnusableException {
-        RaftDirectory raft = directory.shard(shard).raft();
-        long indexMin = raft.exists() ? raft.indexMin() : -1;
+    private boolean hasStore(Placement placement, int index) {
+        return Files.exists(directory.shard(placement.shard(index)).store());
+    }
+
+    /** Returns the files of a store's group. A clone of the shard's parent has none there. */
+    private RaftDirectory raftOf(ReplicaStore store, ShardId shard) {
+        return new RaftDirectory(directory.shard(shard).raft().root(), store.applied().shard());
+    }
+
+    private ReplicaStore open(Placement placement, int index)
+            throws IOException, UnusableException {
+        ShardId shard = placement.shard(index);
         Path path = directory.shard(shard).store();
-        ReplicaStore store = ReplicaStore.open(path, shard, node.storeOptions().apply(path));
-        if (store.applied().index() < indexMin) {
+        ReplicaStore store =
+                ReplicaStore.openIf(
+                        path,
+                        applied ->
+                                applied.shard().cluster().equals(shard.cluster())
+                                        && applied.slots().contains(placement.slots(index).first()),
+                        node.storeOptions().apply(path));
+        RaftDirectory raft = raftOf(store, shard);
+        if (raft.exists() && store.applied().index() < raft.indexMin()) {
             store.close();
             throw new UnusableException("the store is older than the start of the Raft log");
         }
@@ -210,16 +236,24 @@ final class Recovery {
     /** Returns the newest placement, which may have been only in the log of shard 0. */
     private Placement replayAll(Placement old) throws IOException {
         Placement newest = old;
-        for (int index = 0; index < old.replicas().size(); index++) {
-            ShardId shard = old.shard(index);
+        var clones = new Clones(directory.node());
+        for (int index = 0; index < newest.replicas().size(); index++) {
+            ShardId shard = newest.shard(index);
             if (isAbandoned(shard)) {
                 warn(shard + ": abandoned; it starts empty");
                 continue;
             }
-            try (ReplicaStore store = open(shard)) {
-                replay(store, directory.shard(shard).raft());
+            if (clones.has(newest.slots(index).first())) {
+                clones.moveTo(newest.slots(index).first(), directory.shard(shard));
+            }
+            try (ReplicaStore store = open(newest, index)) {
+                LogReplay.run(store, raftOf(store, shard), clones);
                 Placement stored = ReplicaStore.placement(store.store());
                 newest = stored != null && stored.version() > newest.version() ? stored : newest;
+                var planner = new Planner(newest, _ -> true);
+                planner.recordSplit(index, store.applied().slots().last(), null);
+                newest = planner.result();
+                cloneForMissedSplits(store, newest, index);
             } catch (UnusableException e) {
                 throw new IllegalStateException(shard + ": " + e.getMessage(), e);
             }
@@ -228,43 +262,22 @@ final class Recovery {
         return newest;
     }
 
-    private static void replay(ReplicaStore store, RaftDirectory raft) throws IOException {
-        Applied before = store.applied();
-        var isStale = new AtomicBoolean();
-        try {
-            if (raft.exists()) {
-                raft.readLog(
-                        entry -> {
-                            if (entry.index() == before.index()) {
-                                // A snapshot has replaced the store, and superseded this log.
-                                isStale.set(entry.term() != before.term());
-                            } else if (entry.index() > before.index() && !isStale.get()) {
-                                store.apply(entry);
-                            }
-                        });
+    /** A store that has missed a split is also that of the new shard, unless that has its own. */
+    private void cloneForMissedSplits(ReplicaStore parent, Placement placement, int index)
+            throws IOException {
+        for (int child = index + 1; child < placement.replicas().size(); child++) {
+            ShardDirectory files = directory.shard(placement.shard(child));
+            int slot = placement.slots(child).first();
+            if (slot > placement.slots(index).last()
+                    && parent.applied().slots().contains(slot)
+                    && !hasStore(placement, child)
+                    && !isAbandoned(files.shard())) {
+                DurableFiles.createDirectories(files.root());
+                DurableFiles.deleteTree(files.incoming());
+                parent.store().checkpoint(files.incoming());
+                DurableFiles.move(files.incoming(), files.store());
             }
-        } catch (IOException e) {
-            throw new IOException(
-                    "cannot read the Raft log after entry %s: %s. Copy the shard from another survivor, or delete %s to continue without the rest"
-                            .formatted(
-                                    store.applied().index(), Problems.rootMessage(e), raft.root()),
-                    e);
-        } finally {
-            store.sync();
         }
-        Applied after = store.applied();
-        warn(
-                "%s: recovered up to entry %s of term %s, as of %s; %s"
-                        .formatted(
-                                raft.shard(),
-                                after.index(),
-                                after.term(),
-                                Instant.ofEpochMilli(after.millis()),
-                                raft.exists()
-                                        ? after.index()
-                                                - before.index()
-                                                + " entries were only in the Raft log"
-                                        : "there is no Raft log, which may have had later writes"));
     }
 
     private static void warn(String message) {

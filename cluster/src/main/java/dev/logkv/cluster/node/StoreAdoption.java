@@ -180,8 +180,13 @@ final class StoreAdoption {
                                 .formatted(store(shard), directory.resolve(SHARDS), names));
             }
             FoundingStores.checkHasNoLog(store(shard).resolveSibling("raft"));
+        }
+        boolean isEven = FoundingStores.settingsOf(directory, names.size()).isEmpty();
+        for (int shard = 0; shard < names.size(); shard++) {
             try (LogKV store = LogKV.openReadOnly(store(shard))) {
-                FoundingStores.checkPosition(store, store(shard), shard, names.size());
+                if (isEven) {
+                    FoundingStores.checkPosition(store, store(shard), shard, names.size());
+                }
                 origins.add(
                         "shard "
                                 + shard
@@ -191,7 +196,7 @@ final class StoreAdoption {
         }
         if (shards != 0 && !names.isEmpty() && shards != names.size()) {
             throw new IllegalStateException(
-                    "%s has the stores of %s shards, not %s. Omit --shards: the number cannot change"
+                    "%s has the stores of %s shards, not %s. Omit --shards, and use 'logkv cluster split' later"
                             .formatted(directory, names.size(), shards));
         }
         origins.forEach(Problems::info);

@@ -5,9 +5,11 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.replica.ShardReplica;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -59,7 +61,8 @@ final class TopologyView {
                 old.leader(),
                 old.assigned(),
                 old.copies().stream().map(TopologyView::withoutProof).toList(),
-                old.isSettled());
+                old.isSettled(),
+                old.splitProgress());
     }
 
     private static Topology.Copy withoutProof(Topology.Copy old) {
@@ -109,22 +112,28 @@ final class TopologyView {
                 best == null ? Report.Configuration.UNKNOWN : best.configuration();
         List<Topology.Copy> copies = copies(index, leader, best, configuration);
         String preferred = placement.preferredLeader(index);
-        int count = placement.replicas().size();
+        Optional<Report.Split> split =
+                Optional.ofNullable(leader)
+                        .map(reports::recent)
+                        .flatMap(report -> report.split(placement.shard(index)));
+        SlotRange slots = placement.slots(index);
         return new Topology.Shard(
                 index,
-                Topology.firstSlot(index, count),
-                Topology.firstSlot(index + 1, count) - 1,
+                slots.first(),
+                slots.last(),
                 Math.max(own == null ? 0 : own.term(), best == null ? 0 : best.term()),
                 placement.member(leader) == null ? null : leader,
                 assigned,
                 copies,
                 reported != null
                         && reported.id().equals(leader)
+                        && split.isEmpty()
                         && configuration.isStable()
                         && Set.copyOf(configuration.voters()).equals(Set.copyOf(assigned))
                         && (preferred == null
                                 || preferred.equals(leader)
-                                || !canLead(preferred, index)));
+                                || !canLead(preferred, index)),
+                split.map(Report.Split::progress).orElse(Topology.Shard.NO_SPLIT));
     }
 
     private boolean canLead(String id, int shard) {

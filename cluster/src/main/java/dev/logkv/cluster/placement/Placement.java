@@ -5,6 +5,7 @@ import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.util.Collections;
 import java.util.HashSet;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,9 @@ public record Placement(
     // Names of settings. On disk: never change.
     static final String ZONE_PREFIX = "zone of ";
     static final String PREFERS_LEADER = "prefers leader";
+    static final String SLOTS_PREFIX = "slots of ";
+    static final String GENERATION_PREFIX = "generation of ";
+    static final String SURVIVOR_PREFIX = "survivor of ";
 
     /** A node. One that is leaving has no assignments, but may still have replicas. */
     public record Member(String id, NodeAddress address, boolean isLeaving) {
@@ -58,7 +64,12 @@ public record Placement(
     /** Returns this as the first version of a cluster whose members all run this release. */
     public Placement inNewestFormat() {
         var kept = new TreeMap<>(settings);
-        kept.keySet().removeIf(this::isOrphan);
+        kept.keySet()
+                .removeIf(
+                        name ->
+                                isOrphan(name)
+                                        || name.startsWith(GENERATION_PREFIX)
+                                        || name.startsWith(SURVIVOR_PREFIX));
         kept.put(Topology.FORMAT, Integer.toString(Encoder.FORMAT));
         return new Placement(cluster, 1, members, replicas, kept);
     }
@@ -66,6 +77,14 @@ public record Placement(
     /** Returns the newest format that all members support. */
     public int format() {
         return Integer.parseInt(settings.getOrDefault(Topology.FORMAT, "1"));
+    }
+
+    /** Throws {@link IllegalStateException} while the cluster has format 1. */
+    public void checkUpgraded() {
+        if (format() < 2) {
+            throw new IllegalStateException(
+                    "this is possible once all nodes of the cluster are upgraded");
+        }
     }
 
     /** Returns a member's zone, which is empty if it has none. */
@@ -76,7 +95,8 @@ public record Placement(
     /** Returns whether another placement is one that a node with this one could run on. */
     public boolean fits(Placement other) {
         return other.cluster.equals(cluster)
-                && other.replicas.size() == replicas.size()
+                && other.replicas.size() >= replicas.size()
+                && other.hasValidShards()
                 && other.settings.getOrDefault(Topology.FORMAT, "1").matches("\\d{1,9}")
                 && other.replicas.stream()
                         .allMatch(
@@ -94,7 +114,40 @@ public record Placement(
     }
 
     public ShardId shard(int index) {
-        return new ShardId(cluster, index, replicas.size());
+        return new ShardId(
+                cluster,
+                index,
+                Integer.parseInt(settings.getOrDefault(GENERATION_PREFIX + index, "0")));
+    }
+
+    /** Returns a shard's slots. They are stored from the first split on. */
+    public Extent extent(int shard) {
+        String stored = settings.get(SLOTS_PREFIX + shard);
+        if (stored == null) {
+            return Extent.even(shard, replicas.size());
+        }
+        String[] bounds = stored.split("-", 2);
+        return new Extent(
+                new SlotRange(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])), 0);
+    }
+
+    public SlotRange slots(int shard) {
+        return extent(shard).slots();
+    }
+
+    /** Returns the settings that give shards these slots. */
+    public static Map<String, String> settingsOf(List<SlotRange> slots) {
+        return IntStream.range(0, slots.size())
+                .boxed()
+                .collect(
+                        Collectors.toMap(
+                                shard -> SLOTS_PREFIX + shard,
+                                shard -> slots.get(shard).toString()));
+    }
+
+    /** Returns the node from whose replica a shard was last recovered, or null. */
+    public @Nullable String survivor(int shard) {
+        return settings.get(SURVIVOR_PREFIX + shard);
     }
 
     public @Nullable Member member(@Nullable String id) {
@@ -139,5 +192,26 @@ public record Placement(
                 in.getAll(() -> new Member(in.getString(), in.getAddress(), in.getBoolean())),
                 in.getAll(() -> in.getAll(in::getString)),
                 in.getMap(in::getString));
+    }
+
+    /** Returns whether the shards' settings can be read, and each slot has exactly one shard. */
+    private boolean hasValidShards() {
+        var byFirstSlot = new TreeMap<Integer, SlotRange>();
+        try {
+            for (int index = 0; index < replicas.size(); index++) {
+                var _ = shard(index);
+                byFirstSlot.put(slots(index).first(), slots(index));
+            }
+        } catch (NumberFormatException | IndexOutOfBoundsException _) {
+            return false;
+        }
+        int next = 0;
+        for (SlotRange slots : byFirstSlot.values()) {
+            if (slots.first() != next || slots.count() < 1) {
+                return false;
+            }
+            next = slots.last() + 1;
+        }
+        return next == Topology.SLOTS && byFirstSlot.size() == replicas.size();
     }
 }

@@ -1,6 +1,8 @@
 package dev.logkv.cluster.placement;
 
+import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.SlotRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +28,27 @@ import org.jspecify.annotations.Nullable;
 public final class Planner {
     static final int REPLICAS = 3;
 
+    /**
+     * What a replica weighs apart from its data, so that small shards are spread by their number.
+     */
+    private static final long REPLICA_BYTES = 16 << 20;
+
+    /** A move must close a gap of this many times the replica's weight; sizes are estimates. */
+    private static final double GAP_FACTOR = 1.25;
+
+    /**
+     * A recovery skips these versions, of which the lost replicas of shard 0 may have used some.
+     */
+    private static final long SKIPPED_VERSIONS = 1_000_000;
+
     private final Placement current;
     private final Predicate<String> isReachable;
     private final IntFunction<List<String>> voters;
     private final List<Placement.Member> members;
     private final List<List<String>> replicas = new ArrayList<>();
     private final Map<String, String> settings;
+    private IntToLongFunction liveBytes = _ -> 0;
+    private int recovered = -1;
 
     /** Creates a planner for a cluster whose assigned members all vote. */
     public Planner(Placement current, Predicate<String> isReachable) {
@@ -59,9 +76,9 @@ public final class Planner {
      * it will have one afterwards.
      */
     public Placement result() {
-        for (int shard = 0; shard < replicas.size(); shard++) {
+        for (int shard = 0; shard < current.replicas().size(); shard++) {
             for (String id : current.replicas().get(shard)) {
-                if (!replicas.get(shard).contains(id)) {
+                if (shard != recovered && !replicas.get(shard).contains(id)) {
                     checkCanSpare(shard, id);
                 }
             }
@@ -73,7 +90,11 @@ public final class Planner {
         return same
                 ? current
                 : new Placement(
-                        current.cluster(), current.version() + 1, members, replicas, settings);
+                        current.cluster(),
+                        current.version() + (recovered == 0 ? SKIPPED_VERSIONS : 1),
+                        members,
+                        replicas,
+                        settings);
     }
 
     /**
@@ -163,6 +184,55 @@ public final class Planner {
             }
         }
         return null;
+    }
+
+    /**
+     * Adds the shard that has the slots after a parent's new last one, on the same members. A plan
+     * has at most one such change.
+     *
+     * @param leader the parent's, which then leads both; or null
+     */
+    public void recordSplit(int parent, int lastSlot, @Nullable String leader) {
+        var slots =
+                new ArrayList<>(
+                        IntStream.range(0, replicas.size()).mapToObj(current::slots).toList());
+        SlotRange old = slots.get(parent);
+        if (!old.contains(lastSlot) || lastSlot == old.last()) {
+            return;
+        }
+        slots.set(parent, new SlotRange(old.first(), lastSlot));
+        slots.add(new SlotRange(lastSlot + 1, old.last()));
+        settings.putAll(Placement.settingsOf(slots));
+        settings.put(
+                Placement.GENERATION_PREFIX + replicas.size(), Integer.toString(ShardId.SPLIT));
+        List<String> assigned = replicas.get(parent);
+        Collections.swap(assigned, 0, Math.max(0, assigned.indexOf(leader)));
+        replicas.add(new ArrayList<>(assigned));
+    }
+
+    /** Gives a shard a new Raft group, which starts from one replica . */
+    public void recover(int shard, String survivor) {
+        recovered = shard;
+        int generation = Math.max(current.shard(shard).generation(), ShardId.SPLIT) + 1;
+        settings.put(Placement.GENERATION_PREFIX + shard, Integer.toString(generation));
+        settings.put(Placement.SURVIVOR_PREFIX + shard, survivor);
+        setLeaving(survivor, false);
+        var assigned = new ArrayList<>(List.of(survivor));
+        replicas.set(shard, assigned);
+        for (int count = 1; count < REPLICAS; count++) {
+            candidate(assigned, null).ifPresent(assigned::add);
+        }
+    }
+
+    /** Returns the placement from which it plans. */
+    public Placement current() {
+        return current;
+    }
+
+    /** Sets the live data of each shard, by which replicas are spread. */
+    public Planner weighing(IntToLongFunction bytes) {
+        liveBytes = bytes;
+        return this;
     }
 
     /** Makes a member the preferred leader of a shard. */
@@ -292,7 +362,7 @@ public final class Planner {
                 .sorted(
                         Comparator.comparing((String id) -> !isReachable.test(id))
                                 .thenComparingLong(id -> neighbors(id, assigned, replaced))
-                                .thenComparingLong(this::replicaCount));
+                                .thenComparingLong(this::load));
     }
 
     /** Returns how many other assigned members, apart from one, are in a member's zone. */
@@ -337,9 +407,7 @@ public final class Planner {
         List<String> byLoad = byLoad();
         for (String from : byLoad.reversed()) {
             for (String to : byLoad) {
-                if (replicaCount(from) - replicaCount(to) <= 1) {
-                    break;
-                }
+
                 Optional<Integer> shard = movable(from, to);
                 if (shard.isPresent()) {
                     return move(shard.get(), from, to);
@@ -351,8 +419,10 @@ public final class Planner {
 
     /** Among the shards that can move, prefers one that then has a leader on an idle member. */
     private Optional<Integer> movable(String from, String to) {
+        long gap = load(from) - load(to);
         boolean movesLeader = leaderCount(from) > leaderCount(to) + 1;
         return IntStream.range(0, replicas.size())
+                .filter(shard -> gap > GAP_FACTOR * weight(shard))
                 .filter(shard -> mayMove(replicas.get(shard), from, to))
                 .boxed()
                 .min(
@@ -369,7 +439,7 @@ public final class Planner {
     }
 
     private List<String> byLoad() {
-        return active().stream().sorted(Comparator.comparingLong(this::replicaCount)).toList();
+        return active().stream().sorted(Comparator.comparingLong(this::load)).toList();
     }
 
     private String move(int shard, String from, String to) {
@@ -426,8 +496,15 @@ public final class Planner {
                 .toList();
     }
 
-    private long replicaCount(String id) {
-        return replicas.stream().filter(assigned -> assigned.contains(id)).count();
+    private long load(String id) {
+        return IntStream.range(0, replicas.size())
+                .filter(shard -> replicas.get(shard).contains(id))
+                .mapToLong(this::weight)
+                .sum();
+    }
+
+    private long weight(int shard) {
+        return REPLICA_BYTES + liveBytes.applyAsLong(shard);
     }
 
     private long leaderCount(String id) {

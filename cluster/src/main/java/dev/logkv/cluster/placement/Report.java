@@ -2,8 +2,10 @@ package dev.logkv.cluster.placement;
 
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.ShardId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,7 @@ public record Report(
      * @param unreached the members that do not answer it
      * @param leaderless the shards whose replica runs, but knows no leader
      * @param logStarts by shard, the first index of its Raft log
+     * @param splits its replicas that are part of an unfinished split
      */
     public record Details(
             String zone,
@@ -65,8 +68,10 @@ public record Report(
             long fsyncMillis,
             List<String> unreached,
             List<Integer> leaderless,
-            Map<Integer, Long> logStarts) {
-        static final Details NONE = new Details("", false, 0, List.of(), List.of(), Map.of());
+            Map<Integer, Long> logStarts,
+            List<Split> splits) {
+        static final Details NONE =
+                new Details("", false, 0, List.of(), List.of(), Map.of(), List.of());
 
         public Encoder writeTo(Encoder out) {
             return out.putString(zone)
@@ -76,9 +81,25 @@ public record Report(
                     .putAll(leaderless, out::putInt)
                     .putAll(
                             new TreeMap<>(logStarts).entrySet(),
-                            start -> out.putInt(start.getKey()).putLong(start.getValue()));
+                            start -> out.putInt(start.getKey()).putLong(start.getValue()))
+                    .putAll(
+                            splits,
+                            split ->
+                                    out.putInt(split.shard)
+                                            .putInt(split.generation)
+                                            .putInt(split.lastSlot)
+                                            .putLong(split.progress));
         }
     }
+
+    /**
+     * A replica that prepares a split, has other slots than the placement says, or still has data
+     * of lost slots.
+     *
+     * @param lastSlot as of its last applied entry, which is thus committed
+     * @param progress the keys that it has counted or deleted as a leader
+     */
+    public record Split(int shard, int generation, int lastSlot, long progress) {}
 
     /**
      * The state of one replica.
@@ -119,6 +140,16 @@ public record Report(
         return copies.stream().filter(copy -> copy.shard() == shard).findAny().orElse(null);
     }
 
+    /** Returns what its replica in a shard's current Raft group says of a split. */
+    public Optional<Split> split(ShardId shard) {
+        return details.splits().stream()
+                .filter(
+                        split ->
+                                split.shard() == shard.index()
+                                        && split.generation() == shard.generation())
+                .findAny();
+    }
+
     /**
      * Returns the index from which a replica's log can continue a store, or -1 if it is unknown.
      */
@@ -141,7 +172,14 @@ public record Report(
                         in.getAll(() -> Map.entry(in.getInt(), in.getLong())).stream()
                                 .collect(
                                         Collectors.toUnmodifiableMap(
-                                                Map.Entry::getKey, Map.Entry::getValue)));
+                                                Map.Entry::getKey, Map.Entry::getValue)),
+                        in.getAll(
+                                () ->
+                                        new Split(
+                                                in.getInt(),
+                                                in.getInt(),
+                                                in.getInt(),
+                                                in.getLong())));
         return new Report(
                 id,
                 run,

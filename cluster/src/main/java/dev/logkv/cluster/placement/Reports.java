@@ -4,9 +4,11 @@ import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.server.spi.Topology;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +110,25 @@ public final class Reports {
     public List<String> voters(int shard) {
         Leader leader = leader(shard);
         return leader == null ? List.of() : leader.copy().configuration().voters();
+    }
+
+    /** Returns the reported replicas of a shard, whether they run or not. */
+    public List<Report.Copy> copies(int shard) {
+        return latest.keySet().stream().flatMap(id -> Stream.ofNullable(copy(id, shard))).toList();
+    }
+
+    /** Returns a split that some replica has applied, but a placement lacks. */
+    public Optional<Report.Split> unrecordedSplit(Placement placement) {
+        return latest.values().stream()
+                .flatMap(received -> received.report.details().splits().stream())
+                .filter(
+                        split ->
+                                split.shard() >= 0
+                                        && split.shard() < placement.replicas().size()
+                                        && split.generation()
+                                                == placement.shard(split.shard()).generation()
+                                        && split.lastSlot() < placement.slots(split.shard()).last())
+                .findAny();
     }
 
     public boolean isHeard(String id) {

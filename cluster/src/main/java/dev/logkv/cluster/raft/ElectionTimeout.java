@@ -76,6 +76,24 @@ final class ElectionTimeout {
         }
     }
 
+    /** Makes a follower that knows no leader a candidate. It takes the group's lock too. */
+    static void expire(RaftServer.Division group) {
+        try {
+            Method stand = group.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
+            stand.setAccessible(true);
+            synchronized (group) {
+                DivisionInfo info = group.getInfo();
+                if (info.getLifeCycleState() == LifeCycle.State.RUNNING
+                        && info.isFollower()
+                        && info.getLeaderId() == null) {
+                    stand.invoke(group, false);
+                }
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot start an election", e);
+        }
+    }
+
     private static void write(DivisionProperties group, String name, TimeDuration value) {
         try {
             Field field = group.getClass().getDeclaredField(name);

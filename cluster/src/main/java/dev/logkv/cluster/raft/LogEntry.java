@@ -1,6 +1,7 @@
 package dev.logkv.cluster.raft;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -23,8 +24,23 @@ public final class LogEntry {
     }
 
     /** Reads what {@link #encode} has written. */
-    public static LogEntry decode(byte[] bytes) throws IOException {
-        return new LogEntry(LogEntryProto.parseFrom(bytes));
+    public static LogEntry decode(byte[] bytes) {
+        try {
+            return new LogEntry(LogEntryProto.parseFrom(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns this configuration at another position. */
+    public LogEntry at(LogPosition position) {
+        return new LogEntry(
+                proto.toBuilder().setTerm(position.term()).setIndex(position.index()).build());
+    }
+
+    /** Returns whether this is the first half of a change of the voters. */
+    public boolean isJoint() {
+        return proto.getConfigurationEntry().getOldPeersCount() > 0;
     }
 
     public long term() {

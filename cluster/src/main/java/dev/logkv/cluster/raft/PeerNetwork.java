@@ -16,12 +16,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -66,6 +69,11 @@ public final class PeerNetwork implements Closeable {
         CONFIGURE(15),
         CANCEL_REMOVAL(15),
         MOVE_LEADER(15),
+        SURVEY(10),
+        SPLIT(8),
+        RECOVER(15),
+        /** See {@link #stream}. */
+        TERM(0),
         OPEN_SNAPSHOT(60),
         READ_SNAPSHOT(15),
         CLOSE_SNAPSHOT(5);
@@ -96,6 +104,8 @@ public final class PeerNetwork implements Closeable {
     private final Map<Method, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
+    private final Map<ManagedChannel, PeerStream> streams = new ConcurrentHashMap<>();
+
     /** The channels that take no new requests, but may have some in progress. */
     private final Set<ManagedChannel> draining = ConcurrentHashMap.newKeySet();
 
@@ -117,7 +127,19 @@ public final class PeerNetwork implements Closeable {
         for (Method method : Method.values()) {
             service.addMethod(
                     descriptor(method),
-                    ServerCalls.asyncUnaryCall((request, reply) -> answer(method, request, reply)));
+                    method == Method.TERM
+                            ? ServerCalls.asyncBidiStreamingCall(
+                                    replies ->
+                                            PeerStream.answering(
+                                                    replies,
+                                                    (request, reply) ->
+                                                            answer(method, request, reply)))
+                            : ServerCalls.asyncUnaryCall(
+                                    (request, reply) -> {
+                                        if (answer(method, request, reply)) {
+                                            reply.onCompleted();
+                                        }
+                                    }));
         }
         return service.build();
     }
@@ -163,6 +185,36 @@ public final class PeerNetwork implements Closeable {
         return result.thenApply(reply -> new Decoder(reply, "a reply from " + address));
     }
 
+    /**
+     * Sends a {@link Method#TERM} request on the {@link PeerStream} to a Raft address, and never
+     * throws. It has no timeout, and neither its handler nor the result's dependents may block.
+     */
+    public CompletableFuture<Decoder> stream(String address, Encoder request) {
+        try {
+            PeerStream stream =
+                    streams.compute(
+                            channels.computeIfAbsent(address, this::connect),
+                            (channel, old) ->
+                                    old != null && !old.isClosed()
+                                            ? old
+                                            : new PeerStream(
+                                                    channel.newCall(
+                                                            descriptor(Method.TERM),
+                                                            CallOptions.DEFAULT.withExecutor(
+                                                                    Runnable::run))));
+            return stream.send(request.toBytes()).thenApply(reply -> new Decoder(reply, "a reply"));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns the executor of a call that this node serves, or null for the default one. */
+    static @Nullable Executor executorOf(ServerCall<?, ?> call, Metadata headers) {
+        return Method.TERM.name().equals(call.getMethodDescriptor().getBareMethodName())
+                ? Runnable::run
+                : null;
+    }
+
     /** Sends a request like {@link #send}, and waits for the reply. */
     public Decoder call(String address, Method method, Encoder request) {
         try {
@@ -199,9 +251,15 @@ public final class PeerNetwork implements Closeable {
         draining.add(channel);
         channels.remove(address, channel);
         channel.shutdown();
+        streams.forEach(
+                (each, stream) -> {
+                    if (each.isShutdown() && streams.remove(each, stream)) {
+                        stream.close();
+                    }
+                });
     }
 
-    private void answer(Method method, byte[] request, StreamObserver<byte[]> observer) {
+    private boolean answer(Method method, byte[] request, StreamObserver<byte[]> observer) {
         var reply = new Encoder();
         try {
             Handler handler = handlers.get(method);
@@ -213,10 +271,10 @@ public final class PeerNetwork implements Closeable {
             Status status =
                     e instanceof RetryException ? Status.ABORTED : Status.FAILED_PRECONDITION;
             observer.onError(status.withDescription(Problems.rootMessage(e)).asException());
-            return;
+            return false;
         }
         observer.onNext(reply.toBytes());
-        observer.onCompleted();
+        return true;
     }
 
     private static IllegalStateException translate(String address, Throwable failure) {
@@ -264,7 +322,10 @@ public final class PeerNetwork implements Closeable {
 
     private static MethodDescriptor<byte[], byte[]> descriptor(Method method) {
         return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
-                .setType(MethodDescriptor.MethodType.UNARY)
+                .setType(
+                        method == Method.TERM
+                                ? MethodDescriptor.MethodType.BIDI_STREAMING
+                                : MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(SERVICE + "/" + method.name())
                 .build();
     }

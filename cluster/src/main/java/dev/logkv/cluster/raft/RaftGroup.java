@@ -260,6 +260,16 @@ public final class RaftGroup {
         return machine.neededIndex();
     }
 
+    /** Returns the index of the last entry in this member's log, committed or not. */
+    public long lastIndex() {
+        return division.getRaftLog().getNextIndex() - 1;
+    }
+
+    /** Starts an election without waiting for the timeout, unless a leader is known. */
+    public void stand() {
+        ElectionTimeout.expire(division);
+    }
+
     /** Returns the index of the first entry in this member's log. */
     public long startIndex() {
         try {

@@ -38,6 +38,7 @@ public final class RaftHost implements Closeable {
                 (builder, _) ->
                         builder.permitKeepAliveTime(PeerNetwork.PING_SECONDS / 2, TimeUnit.SECONDS)
                                 .addService(network.service())
+                                .callExecutor(PeerNetwork::executorOf)
                                 .intercept(
                                         new RaftInterceptor(
                                                 id, machines::containsKey, this::division)));

@@ -3,9 +3,12 @@ package dev.logkv.cluster.replica;
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.placement.Extent;
 import dev.logkv.cluster.raft.LogEntry;
 import dev.logkv.cluster.raft.LogPosition;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
+import java.util.UUID;
 
 /**
  * How far a store has applied its shard's log. It is written in the same batch as the changes.
@@ -15,7 +18,8 @@ import dev.logkv.server.spi.Replica;
  * @param accepted the index of the last entry with a basis that was not skipped, or -1
  * @param millis the time of that entry
  */
-public record Applied(ShardId shard, long term, long index, long accepted, long millis) {
+public record Applied(
+        ShardId shard, Extent extent, long term, long index, long accepted, long millis) {
     /**
      * The stored form.
      *
@@ -23,40 +27,69 @@ public record Applied(ShardId shard, long term, long index, long accepted, long 
      */
     public record Stored(Applied applied, long sequenceMax) {
         public byte[] encode() {
-            return new Encoder()
-                    .putUuid(applied.shard.cluster())
-                    .putInt(applied.shard.index())
-                    .putInt(applied.shard.count())
-                    .putLong(applied.term)
-                    .putLong(applied.index)
-                    .putLong(applied.accepted)
-                    .putLong(applied.millis)
-                    .putLong(sequenceMax)
-                    .toBytes();
+            Encoder out =
+                    new Encoder()
+                            .putUuid(applied.shard.cluster())
+                            .putInt(applied.shard.index())
+                            .putInt(applied.extent.evenShards())
+                            .putLong(applied.term)
+                            .putLong(applied.index)
+                            .putLong(applied.accepted)
+                            .putLong(applied.millis)
+                            .putLong(sequenceMax);
+            if (applied.extent.evenShards() == 0 || applied.shard.generation() != ShardId.FOUNDED) {
+                SlotRange slots = applied.extent.slots();
+                out.putInt(applied.shard.generation()).putInt(slots.first()).putInt(slots.last());
+            }
+            return out.toBytes();
         }
 
         public static Stored decode(byte[] bytes) {
             var in = new Decoder(bytes, "the bucket " + Replica.STATE_BUCKET);
-            var shard = new ShardId(in.getUuid(), in.getInt(), in.getInt());
+            UUID cluster = in.getUuid();
+            int number = in.getInt();
+            int evenShards = in.getInt();
+            long term = in.getLong();
+            long index = in.getLong();
+            long accepted = in.getLong();
+            long millis = in.getLong();
+            long sequenceMax = in.getLong();
+            var shard = new ShardId(cluster, number, in.hasMore() ? in.getInt() : ShardId.FOUNDED);
+            Extent extent =
+                    evenShards == 0
+                            ? new Extent(new SlotRange(in.getInt(), in.getInt()), 0)
+                            : Extent.even(number, evenShards);
             return new Stored(
-                    new Applied(shard, in.getLong(), in.getLong(), in.getLong(), in.getLong()),
-                    in.getLong());
+                    new Applied(shard, extent, term, index, accepted, millis), sequenceMax);
         }
     }
 
     /** Returns the state after an entry that is skipped or has no basis. */
     Applied after(LogEntry entry) {
-        return new Applied(shard, entry.term(), entry.index(), accepted, millis);
+        return new Applied(shard, extent, entry.term(), entry.index(), accepted, millis);
     }
 
     /** Returns the state after an accepted entry with a basis. */
     Applied accepting(LogEntry entry, long time) {
-        return new Applied(shard, entry.term(), entry.index(), entry.index(), time);
+        return new Applied(shard, extent, entry.term(), entry.index(), entry.index(), time);
     }
 
     /** Returns whether an entry that is logged in a term was computed on this state. */
     boolean matches(Entry.Basis basis, long logTerm) {
         return basis.term() == logTerm && basis.predecessor() == accepted;
+    }
+
+    Applied with(SlotRange slots) {
+        return new Applied(shard, extent.with(slots), term, index, accepted, millis);
+    }
+
+    /** Returns this state as the snapshot from which another Raft group starts. */
+    Applied startOf(ShardId group) {
+        return new Applied(group, extent, 1, index + 1, index + 1, millis);
+    }
+
+    public SlotRange slots() {
+        return extent.slots();
     }
 
     public LogPosition position() {

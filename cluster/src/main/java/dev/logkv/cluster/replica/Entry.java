@@ -17,6 +17,7 @@ public sealed interface Entry {
     int PLACE = 3;
     int BARRIER = 4;
     int FRAGMENT = 5;
+    int SPLIT = 6;
 
     /**
      * What a leader knew when it computed an entry. The entry is skipped unless it is logged in
@@ -34,6 +35,14 @@ public sealed interface Entry {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Fragment(Basis basis, int number, boolean isLast, byte[] bytes) implements Entry {}
 
+    /**
+     * Gives the slots from one on to a new shard. Both halves start from the data before the round.
+     *
+     * @param round applies to this shard
+     * @param changes apply to the new one
+     */
+    record Split(Round round, int firstSlot, List<Effects.Changes> changes) implements Entry {}
+
     /** Sets the shard's time back, after most clocks were. */
     record Rewind(Basis basis, long millis) implements Entry {}
 
@@ -46,9 +55,10 @@ public sealed interface Entry {
     default byte[] encode() {
         var out = new Encoder();
         switch (this) {
-            case Round(Basis basis, long millis, List<Effects.Changes> changes) ->
-                    put(out.putByte(ROUND), basis)
-                            .putLong(millis)
+            case Round round -> put(out.putByte(ROUND), round);
+            case Split(Round round, int firstSlot, List<Effects.Changes> changes) ->
+                    put(out.putByte(SPLIT), round)
+                            .putInt(firstSlot)
                             .putAll(changes, each -> put(out, each));
             case Rewind(Basis basis, long millis) ->
                     put(out.putByte(REWIND), basis).putLong(millis);
@@ -68,7 +78,8 @@ public sealed interface Entry {
         var in = new Decoder(bytes, "an entry of the Raft log");
         int kind = in.getByte();
         return switch (kind) {
-            case ROUND -> new Round(basis(in), in.getLong(), in.getAll(() -> changes(in)));
+            case ROUND -> round(in);
+            case SPLIT -> new Split(round(in), in.getInt(), in.getAll(() -> changes(in)));
             case REWIND -> new Rewind(basis(in), in.getLong());
             case PLACE -> new Place(Placement.decode(in.getArray()));
             case BARRIER -> new Barrier();
@@ -77,6 +88,16 @@ public sealed interface Entry {
                     throw new IllegalStateException(
                             "a Raft log entry has the unknown kind " + kind);
         };
+    }
+
+    private static Encoder put(Encoder out, Round round) {
+        return put(out, round.basis())
+                .putLong(round.millis())
+                .putAll(round.changes(), each -> put(out, each));
+    }
+
+    private static Round round(Decoder in) {
+        return new Round(basis(in), in.getLong(), in.getAll(() -> changes(in)));
     }
 
     private static Encoder put(Encoder out, Basis basis) {

@@ -64,6 +64,7 @@ final class Leadership {
      * @param mustLeave whether the replica should not lead, whatever the placement says
      */
     void step(boolean mustLeave) {
+        standIfFirst();
         if (!replica.leads()) {
             return;
         }
@@ -101,6 +102,19 @@ final class Leadership {
             reconfiguration = Voters.adjust(view, replica);
         }
         rewindIfAhead();
+    }
+
+    /** The slots of a new shard would otherwise wait for an election timeout. */
+    private void standIfFirst() {
+        if (replica.isNewGroup()
+                && view.id().equals(view.placement().preferredLeader(replica.shard()))
+                && 2
+                                * view.reports().copies(replica.shard()).stream()
+                                        .filter(Report.Copy::isRunning)
+                                        .count()
+                        > replica.configuration().voters().size()) {
+            replica.group().stand();
+        }
     }
 
     private List<String> successors() {

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalShard {
     private static final long STEP_MILLIS = 100;
+    private static final long URGENT_STEP_MILLIS = 10;
     private static final long RETRY_MILLIS = 500;
     private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int BACKOFF_DOUBLINGS_MAX = 6;
@@ -67,6 +68,7 @@ public final class LocalShard {
     private final ClusterView view;
     private final NodeClock clock;
     private final ReplicaListener listener;
+    private final Origin origin;
     private final Problems problems;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
@@ -110,6 +112,7 @@ public final class LocalShard {
         raft = directory.raft();
         storePath = directory.store();
         incoming = directory.incoming();
+        origin = new Origin(directory, resources, view);
         problems = new Problems(clock);
         nextCopyNanos = clock.nanos();
         measuredNanos = clock.nanos() - MEASURE_NANOS;
@@ -124,7 +127,7 @@ public final class LocalShard {
         thread.start();
     }
 
-    /** Returns whether the replica has been closed or deleted. */
+    /** Returns whether the replica has been closed or deleted, or its group superseded. */
     public boolean hasEnded() {
         return thread.getState() == Thread.State.TERMINATED;
     }
@@ -140,6 +143,12 @@ public final class LocalShard {
     public @Nullable ShardReplica replica() {
         Running current = running;
         return current == null ? null : current.replica();
+    }
+
+    /** Returns whether the replica has a slot and follows its log, or has not been opened yet. */
+    public boolean mayHave(int slot) {
+        ShardReplica replica = replica();
+        return defect == null && (replica == null || replica.slots().contains(slot));
     }
 
     /** Runs the {@link Watchdog}, which never blocks. Only the node's tick calls this. */
@@ -176,14 +185,18 @@ public final class LocalShard {
     private void run() {
         try {
             try {
+                origin.setAsideSuperseded();
                 DurableFiles.deleteTree(incoming);
-                while (!mayDelete() && !closing.await(step(), TimeUnit.MILLISECONDS)) {
+                while (!isSuperseded()
+                        && !mayDelete()
+                        && !closing.await(step(), TimeUnit.MILLISECONDS)) {
                     // Each step says when the next is due.
                 }
             } finally {
                 stop();
             }
-            if (!isClosing()) {
+            if (!isClosing() && !isSuperseded()) {
+                origin.discardClone();
                 DurableFiles.deleteTree(directory.root());
                 Problems.info(shard + ": deleted this node's replica, which has moved");
             }
@@ -206,7 +219,10 @@ public final class LocalShard {
             } else {
                 maintain(current);
             }
-            return STEP_MILLIS;
+            ShardReplica replica = replica();
+            return defect == null && (replica == null || replica.isNewGroup())
+                    ? URGENT_STEP_MILLIS
+                    : STEP_MILLIS;
         } catch (RetryException e) {
             if (!isClosing()) {
                 problems.warn(shard + ": " + e.getMessage());
@@ -216,17 +232,23 @@ public final class LocalShard {
     }
 
     private void open() throws IOException {
-        if (!raft.exists()) {
-            defect = "this node has no replica";
+        if (!raft.exists() && origin.awaitsClone()) {
             return;
         }
         try {
             ReplicaStore store =
-                    ReplicaStore.open(storePath, shard, resources.storeOptions().apply(storePath));
+                    raft.exists()
+                            ? ReplicaStore.open(
+                                    storePath, shard, resources.storeOptions().apply(storePath))
+                            : origin.begin();
+            if (store == null) {
+                defect = "this node has no replica";
+                return;
+            }
             try {
+                origin.recordStart();
                 raft.alignWith(store.applied().position(), store.configuration());
-                var replica =
-                        new ShardReplica(store, raft, resources.raft(), view, clock, listener);
+                var replica = new ShardReplica(store, raft, resources, view, clock, listener);
                 running =
                         new Running(
                                 replica,
@@ -271,6 +293,9 @@ public final class LocalShard {
         if (replica.group().neededIndex() > replica.replicaStore().applied().index()) {
             setDefect("the leader's log no longer has the entries that this replica needs");
         }
+        if (!replica.isNewGroup()) {
+            origin.discardClone();
+        }
         replica.group().shortenElectionTimer();
         if (current.stalemate().step()) {
             setDefect(
@@ -306,7 +331,9 @@ public final class LocalShard {
                 unfinished != null && unfinished.source().equals(source)
                         ? unfinished
                         : new SnapshotFetch(
-                                resources.peers(), source, () -> isClosing() || mayDelete());
+                                resources.peers(),
+                                source,
+                                () -> isClosing() || isSuperseded() || mayDelete());
         fetch = copying;
         try {
             copy(copying, indexMin);
@@ -423,7 +450,12 @@ public final class LocalShard {
     }
 
     private boolean isCleared() {
-        return raft.exists() || clearedIndex >= 0;
+        return raft.exists() || clearedIndex >= 0 || origin.hasUnusedVote();
+    }
+
+    /** Returns whether a recovery has given the shard another Raft group. */
+    public boolean isSuperseded() {
+        return !view.placement().shard(shard.index()).equals(shard);
     }
 
     private boolean isAssigned() {

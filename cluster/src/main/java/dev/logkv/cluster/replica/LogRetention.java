@@ -3,8 +3,10 @@ package dev.logkv.cluster.replica;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.server.spi.Splitting;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +44,7 @@ final class LogRetention {
     private final long memoryBytes;
     private final ClusterView view;
     private final NodeClock clock;
+    private long flushedBytes;
     private long syncedBytes;
     private long syncedNanos;
 
@@ -60,6 +63,7 @@ final class LogRetention {
     }
 
     void step(long storeBytes, boolean isDiskFull) throws IOException {
+        flushBeforeSplit();
         ReplicaStore store = replica.replicaStore();
         RaftGroup group = replica.group();
         if (replica.appliedBytes() - syncedBytes < (isDiskFull ? STEP_BYTES / 16 : STEP_BYTES)
@@ -97,6 +101,21 @@ final class LogRetention {
                         waits
                                 ? Math.min(synced, neededAfter(group.startIndex(), waitsForAbsent))
                                 : synced);
+    }
+
+    /** A split copies and replays the store's unflushed log, while the shard's commands wait. */
+    private void flushBeforeSplit() {
+        Reports.Leader leader =
+                replica.appliedBytes() - flushedBytes < STEP_BYTES / 4
+                        ? null
+                        : view.reports().leader(replica.shard());
+        Report report = leader == null ? null : view.reports().last(leader.id());
+        if (report != null
+                && report.split(directory.shard()).isPresent()
+                && replica.splitting().leftovers() == Splitting.Leftovers.NONE) {
+            flushedBytes = replica.appliedBytes();
+            replica.splitting().flush();
+        }
     }
 
     /** Returns the share of its heap that the log takes. It may use what the others leave. */

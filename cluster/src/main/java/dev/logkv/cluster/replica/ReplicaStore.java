@@ -17,7 +17,8 @@ import dev.logkv.cluster.raft.LogEntry;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
-import java.io.IOException;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting.Leftovers;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,10 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,7 @@ public final class ReplicaStore implements AutoCloseable {
     private static final byte[] APPLIED_KEY = key("applied");
     private static final byte[] CONFIGURATION_KEY = key("configuration");
     private static final byte[] PLACEMENT_KEY = key("placement");
+    private static final byte[] LEFTOVERS_KEY = key(Leftovers.KEY);
 
     /** An upper bound of the sequence numbers that the creation of a bucket takes. */
     private static final int CREATION_SEQUENCES = 4;
@@ -77,6 +81,7 @@ public final class ReplicaStore implements AutoCloseable {
     private volatile Applied applied;
     private volatile Applied synced;
     private Applied written;
+    private volatile Leftovers leftovers;
 
     private ReplicaStore(LogKV store, AtomicLong expiryMillis, Applied applied) {
         this.store = store;
@@ -85,6 +90,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.fragments = new Fragments(state);
         this.applied = applied;
         this.written = applied;
+        leftovers = Leftovers.decode(state.get(LEFTOVERS_KEY));
         store.sync();
         this.synced = applied;
         expiryMillis.set(applied.millis());
@@ -97,6 +103,13 @@ public final class ReplicaStore implements AutoCloseable {
      */
     public static ReplicaStore open(Path directory, ShardId shard, Options.Builder options)
             throws UnusableException {
+        return openIf(directory, applied -> applied.shard().equals(shard), options);
+    }
+
+    /** Opens the store of any shard that meets a condition, like {@link #open}. */
+    public static ReplicaStore openIf(
+            Path directory, Predicate<Applied> belongs, Options.Builder options)
+            throws UnusableException {
         if (!Files.isDirectory(directory)) {
             throw new UnusableException("the store is missing");
         }
@@ -105,7 +118,7 @@ public final class ReplicaStore implements AutoCloseable {
         try {
             store = open(directory, options, expiryMillis);
             Applied.Stored stored = stored(store);
-            if (stored == null || !stored.applied().shard().equals(shard)) {
+            if (stored == null || !belongs.test(stored.applied())) {
                 throw new UnusableException(
                         "the store does not belong to this shard of this cluster");
             }
@@ -143,18 +156,48 @@ public final class ReplicaStore implements AutoCloseable {
             Applied.Stored former = stored(store);
             long millis = former == null ? 0 : former.applied().millis();
             preparer.accept(store);
-            var founded =
-                    new ReplicaStore(store, expiryMillis, new Applied(shard, 0, -1, -1, millis));
-            founded.write(
-                    founded.applied,
-                    batch -> {
-                        batch.deleteRange(founded.state, Range.all());
-                        if (shard.index() == 0) {
-                            batch.put(founded.state, PLACEMENT_KEY, placement.encode());
-                        }
-                    });
-            store.sync();
+            var first = new Applied(shard, placement.extent(shard.index()), 0, -1, -1, millis);
+            new ReplicaStore(store, expiryMillis, former == null ? first : former.applied())
+                    .begin(first, null, placement, null);
         }
+    }
+
+    /**
+     * Makes this store the start of another Raft group, atomically and durably.
+     *
+     * @param voters null if the group's log starts with them
+     * @param placement is stored in shard 0
+     * @param split the entry that has made the shard, if its store has not applied that
+     */
+    synchronized void begin(
+            Applied first,
+            @Nullable LogEntry voters,
+            Placement placement,
+            Entry.@Nullable Split split) {
+        Leftovers left =
+                split != null
+                        ? Leftovers.DATA
+                        : first.slots().equals(applied.slots())
+                                ? leftovers
+                                : Leftovers.COUNTED_DATA;
+        change(
+                first,
+                split == null ? List.of() : split.changes(),
+                batch -> {
+                    batch.deleteRange(state, Range.all());
+                    if (left != Leftovers.NONE) {
+                        batch.put(state, LEFTOVERS_KEY, left.encode());
+                    }
+                    if (voters != null) {
+                        batch.put(state, CONFIGURATION_KEY, voters.at(first.position()).encode());
+                    }
+                    if (first.shard().index() == 0) {
+                        batch.put(state, PLACEMENT_KEY, placement.encode());
+                    }
+                });
+        store.sync();
+        synced = first;
+        leftovers = left;
     }
 
     /** Returns the applied record of any store, or null if it was never a replica. */
@@ -189,13 +232,17 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /** Returns the last applied configuration entry, or null before the first. */
-    @Nullable LogEntry configuration() throws IOException {
+    @Nullable LogEntry configuration() {
         byte[] bytes = state.get(CONFIGURATION_KEY);
         return bytes == null ? null : LogEntry.decode(bytes);
     }
 
+    Leftovers leftovers() {
+        return leftovers;
+    }
+
     /** Applies the next entry of the log. Returns false if it was skipped. */
-    public synchronized boolean apply(LogEntry logged) {
+    public synchronized boolean apply(LogEntry logged, Clones clones) {
         if (logged.index() != applied.index() + 1) {
             throw new IllegalStateException(
                     "entry " + logged.index() + " cannot follow entry " + applied.index());
@@ -222,6 +269,17 @@ public final class ReplicaStore implements AutoCloseable {
                 write(
                         applied.accepting(logged, applied.millis()),
                         batch -> fragments.add(batch, fragment));
+            }
+            case Entry.Split split
+                    when applied.matches(split.round().basis(), logged.term())
+                            && !Objects.requireNonNull(configuration()).isJoint() -> {
+                clones.create(split.firstSlot(), store, logged);
+                leftovers = Leftovers.DATA;
+                var kept = new SlotRange(applied.slots().first(), split.firstSlot() - 1);
+                change(
+                        applied.accepting(logged, split.round().millis()).with(kept),
+                        split.round().changes(),
+                        batch -> batch.put(state, LEFTOVERS_KEY, Leftovers.DATA.encode()));
             }
             case Entry.Rewind rewind when applied.matches(rewind.basis(), logged.term()) ->
                     rewind(applied.accepting(logged, rewind.millis()));
@@ -280,8 +338,16 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     private boolean applyRound(LogEntry logged, Entry.Round round) {
+        Applied next = applied.accepting(logged, round.millis());
+        if (round.changes().isEmpty()) {
+            applied = next; // the next write records it, as replaying it is harmless
+            return true;
+        }
         try {
-            change(applied.accepting(logged, round.millis()), round.changes());
+            change(next, round.changes(), _ -> {});
+            if (leftovers != Leftovers.NONE) {
+                leftovers = Leftovers.decode(state.get(LEFTOVERS_KEY));
+            }
             return true;
         } catch (IllegalArgumentException e) {
             // Every replica's store refuses it alike, so a failure would stop them all.
@@ -300,12 +366,7 @@ public final class ReplicaStore implements AutoCloseable {
         return current != null && next.version() == current.version() + 1;
     }
 
-    /** A round without changes is recorded by the next write, as replaying it is harmless. */
-    private void change(Applied next, List<Effects.Changes> changes) {
-        if (changes.isEmpty()) {
-            applied = next;
-            return;
-        }
+    private void change(Applied next, List<Effects.Changes> changes, Consumer<Batch> more) {
         var buckets = new ArrayList<Bucket>();
         for (Effects.Changes each : changes) {
             Bucket bucket = store.findBucket(each.bucket());
@@ -322,6 +383,7 @@ public final class ReplicaStore implements AutoCloseable {
                         changes.get(i).addTo(batch, buckets.get(i));
                     }
                     fragments.clear(batch);
+                    more.accept(batch);
                 });
     }
 

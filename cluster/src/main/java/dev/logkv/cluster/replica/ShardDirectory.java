@@ -15,7 +15,7 @@ public record ShardDirectory(Path root, ShardId shard) {
     }
 
     /** Returns where a snapshot is assembled before it replaces the store. */
-    Path incoming() {
+    public Path incoming() {
         return root.resolve("incoming");
     }
 }

@@ -7,6 +7,7 @@ import dev.logkv.cluster.raft.LogPosition;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.StateMachine;
 import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.SlotRange;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,7 @@ final class ShardMachine implements StateMachine {
 
     private final ShardId shard;
     private final ReplicaStore store;
+    private final Clones clones;
     private final NodeClock clock;
     private final ReplicaListener listener;
     private final AtomicLong appliedBytes = new AtomicLong();
@@ -60,7 +62,8 @@ final class ShardMachine implements StateMachine {
     /** Whether this replica has appended a proposal since it last applied an entry. */
     private volatile boolean awaitsEntry;
 
-    ShardMachine(ReplicaStore store, NodeClock clock, ReplicaListener listener) {
+    ShardMachine(ReplicaStore store, Clones clones, NodeClock clock, ReplicaListener listener) {
+        this.clones = clones;
         this.store = store;
         this.clock = clock;
         this.listener = listener;
@@ -154,7 +157,12 @@ final class ShardMachine implements StateMachine {
 
     @Override
     public boolean apply(LogEntry entry) {
-        return store.apply(entry);
+        SlotRange before = store.applied().slots();
+        boolean isAccepted = store.apply(entry, clones);
+        if (!store.applied().slots().equals(before)) {
+            listener.changed();
+        }
+        return isAccepted;
     }
 
     @Override

@@ -9,12 +9,12 @@ import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.raft.RaftGroup;
-import dev.logkv.cluster.raft.RaftHost;
 import dev.logkv.cluster.raft.Voter;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
@@ -40,6 +40,9 @@ public final class ShardReplica implements Replica {
     /** Disk space for the Raft log, and for the writes that follow a follower's last report. */
     public static final long RESERVE_BYTES = 32 << 20;
 
+    /** Ratis caches the end of each log, and has a direct buffer that counts against -Xmx too. */
+    public static final long HEAP_BYTES = 16 << 20;
+
     /** A bounded store reports its headroom only below this part of its bound. */
     private static final int LOW_HEADROOM_PART = 32;
 
@@ -49,10 +52,13 @@ public final class ShardReplica implements Replica {
     private final RaftGroup group;
     private final ClusterView view;
     private final Headroom headroom;
+    private final SplitState split;
+    private final ReadIndex reads;
     private volatile boolean isSuspended;
 
     // The server's thread only.
     private Entry.@Nullable Basis basis;
+    private Applied read;
     private long millis;
     private long epoch;
 
@@ -60,7 +66,7 @@ public final class ShardReplica implements Replica {
     ShardReplica(
             ReplicaStore store,
             RaftDirectory directory,
-            RaftHost raft,
+            ShardResources resources,
             ClusterView view,
             NodeClock clock,
             ReplicaListener listener)
@@ -68,9 +74,12 @@ public final class ShardReplica implements Replica {
         this.store = store;
         this.view = view;
         shard = directory.shard();
-        machine = new ShardMachine(store, clock, listener);
+        machine = new ShardMachine(store, resources.clones(), clock, listener);
         headroom = new Headroom(this::headroomBytes);
-        group = raft.start(directory, machine);
+        read = store.applied();
+        group = resources.raft().start(directory, machine);
+        split = new SplitState(store, group);
+        reads = new ReadIndex(group, resources.terms(), clock);
     }
 
     @Override
@@ -85,7 +94,7 @@ public final class ShardReplica implements Replica {
 
     @Override
     public long bytesMax() {
-        return allowsFragments() ? EFFECTS_BYTES_MAX : FORMAT_1_BYTES_MAX;
+        return isUpgraded() ? EFFECTS_BYTES_MAX : FORMAT_1_BYTES_MAX;
     }
 
     @Override
@@ -99,17 +108,30 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
+    public SlotRange slots() {
+        return store.applied().slots();
+    }
+
+    @Override
+    public SplitState splitting() {
+        return split;
+    }
+
+    @Override
     public @Nullable Lead beginRound(long nodeMillis) {
         Applied applied = store.applied();
+        long term = group.term(); // first, so that it is not a successor's
         Clocks.Time time = servedTime(nodeMillis);
         basis = null;
+        split.beginRound();
         if (time == null) {
             return null;
         }
-        basis = new Entry.Basis(group.term(), applied.accepted());
-        if (!machine.begin(basis)) {
+        basis = new Entry.Basis(term, applied.accepted());
+        if (!machine.begin(basis) || !applied.slots().equals(read.slots())) {
             epoch++;
         }
+        read = applied;
         millis = Math.max(time.millis(), applied.millis());
         return new Lead(epoch, millis);
     }
@@ -118,9 +140,16 @@ public final class ShardReplica implements Replica {
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
         Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
         basis = null;
-        byte[] entry = new Entry.Round(begun, millis, effects.buckets()).encode();
+        Entry round = split.entryOf(new Entry.Round(begun, millis, effects.buckets()));
+        if (round instanceof Entry.Round
+                && effects.buckets().isEmpty()
+                && !effects.sawExpiry()
+                && isUpgraded()) {
+            return confirm(begun, round);
+        }
+        byte[] entry = round.encode();
         boolean fits = entry.length <= RaftGroup.ENTRY_BYTES_MAX;
-        if (!fits && !allowsFragments()) {
+        if (!fits && !isUpgraded()) {
             throw new IllegalArgumentException(
                     "the bucket names make the writes too large for a log entry");
         }
@@ -147,6 +176,20 @@ public final class ShardReplica implements Replica {
         basis = machine.nextBasis();
     }
 
+    /** Neither the network's thread nor the tick may wait for the log. */
+    private CompletableFuture<@Nullable Void> confirm(Entry.Basis begun, Entry round) {
+        var done = CompletableFuture.<@Nullable Void>completedFuture(null);
+        return reads.confirm(read, begun.term())
+                .<@Nullable Void>thenCompose(
+                        isConfirmed ->
+                                isConfirmed
+                                        ? done
+                                        : done.<@Nullable Void>thenComposeAsync(
+                                                _ ->
+                                                        machine.propose(
+                                                                group, begun, round.encode())));
+    }
+
     private CompletableFuture<@Nullable Void> proposeFragments(
             Entry.Basis first, byte[] round, int number) {
         int from = number * FRAGMENT_BYTES;
@@ -163,12 +206,13 @@ public final class ShardReplica implements Replica {
                         _ -> proposeFragments(machine.nextBasis(), round, number + 1));
     }
 
-    private boolean allowsFragments() {
+    private boolean isUpgraded() {
         return view.placement().format() >= 2;
     }
 
     /** Gives up on a round that has been in flight for too long. */
     void checkTimeout() {
+        reads.checkTimeout();
         machine.checkTimeout();
     }
 
@@ -194,6 +238,11 @@ public final class ShardReplica implements Replica {
     /** Returns the time at a reading of the node's clock, or null unless it may run rounds. */
     Clocks.@Nullable Time servedTime(long nodeMillis) {
         return !isSuspended && leads() ? view.clocks().time(nodeMillis, group.hasOneVoter()) : null;
+    }
+
+    /** Returns whether a split or a recovery has made the group, and it has seen no election. */
+    boolean isNewGroup() {
+        return shard.generation() != ShardId.FOUNDED && group.term() == 0;
     }
 
     /** Returns whether it was elected, and waits for an entry to be applied. */
@@ -239,6 +288,7 @@ public final class ShardReplica implements Replica {
             group.stop();
         } finally {
             machine.stopped();
+            reads.stop();
         }
     }
 

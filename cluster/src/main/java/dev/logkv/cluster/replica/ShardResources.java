@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /**
  * What the replicas of a node share.
@@ -14,6 +15,8 @@ import java.util.function.Function;
  * @param storeOptions returns options for the store in a directory, within the memory budget
  * @param memoryBytes the memory budget of all replicas together
  * @param fetches has one permit, so that the node copies one snapshot at a time
+ * @param node the directory of the node's own files
+ * @param hasAncestor tells for a shard whether a replica of an earlier one may still have its slots
  */
 public record ShardResources(
         RaftHost raft,
@@ -21,4 +24,8 @@ public record ShardResources(
         Function<Path, Options.Builder> storeOptions,
         long memoryBytes,
         Semaphore fetches,
-        Duration electionTimeout) {}
+        Duration electionTimeout,
+        Path node,
+        Clones clones,
+        IntPredicate hasAncestor,
+        TermCheck terms) {}

@@ -15,9 +15,11 @@
  * <p>An accepted round has therefore read exactly the state that precedes it in the log, and a
  * majority has fsynced it. Its replies leave when this replica has applied it, so the next round
  * sees its writes. The entry was committed between the arrival of the commands and their replies,
- * which makes them linearizable. A round that only reads is logged for the same reason: nothing
- * else proves that no other leader has committed a write in the meantime. Its entry also records
- * the round's time, so a key that it found expired stays expired under the next leader.
+ * which makes them linearizable. A round that only reads needs the proof that no other leader has
+ * committed a write in the meantime, which {@code ReadIndex} gets without an entry.
+ *
+ * <p>A split is a round too, so every later round has it as a predecessor and knows the narrower
+ * slots. The new shard starts from the state at that entry. No slot thus ever has two writers.
  *
  * <h2>What a failed commit undoes</h2>
  *

@@ -12,6 +12,7 @@ import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.placement.Extent;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Planner;
 import dev.logkv.cluster.placement.Report;
@@ -21,6 +22,7 @@ import dev.logkv.cluster.replica.ReplicaStore;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Write;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -162,13 +164,45 @@ class FormatTest {
                 Recovery.Progress::decode,
                 "01" + NESTED_PLACEMENT_HEX + "01");
         assertRecord(
-                new Applied.Stored(new Applied(new ShardId(CLUSTER, 1, 2), 3, 5, 4, 6), 7),
+                new Applied.Stored(
+                        new Applied(new ShardId(CLUSTER, 1, 0), Extent.even(1, 2), 3, 5, 4, 6), 7),
                 Applied.Stored::encode,
                 Applied.Stored::decode,
                 "01"
                         + CLUSTER_HEX
                         + "00000001 00000002 0000000000000003 0000000000000005"
                         + "0000000000000004 0000000000000006 0000000000000007");
+    }
+
+    @Test
+    void split_ofFormat2_hasItsBytes() {
+        var changes = List.of(new Effects.Changes("b", List.of(), List.of()));
+        assertThat(
+                        new Entry.Split(
+                                        new Entry.Round(new Entry.Basis(1, 2), 3, List.of()),
+                                        4,
+                                        changes)
+                                .encode())
+                .isEqualTo(
+                        hex(
+                                "01 06 0000000000000001 0000000000000002 0000000000000003 00000000"
+                                        + "00000004 00000001 00000001 62 00000000 00000000"));
+        assertRecord(
+                new Applied.Stored(
+                        new Applied(
+                                new ShardId(CLUSTER, 1, 2),
+                                new Extent(new SlotRange(8, 9), 0),
+                                3,
+                                5,
+                                4,
+                                6),
+                        7),
+                Applied.Stored::encode,
+                Applied.Stored::decode,
+                "01"
+                        + CLUSTER_HEX
+                        + "00000001 00000000 0000000000000003 0000000000000005"
+                        + "0000000000000004 0000000000000006 0000000000000007 00000002 00000008 00000009");
     }
 
     @Test
@@ -206,7 +240,15 @@ class FormatTest {
 
     @Test
     void additions_ofFormat2_haveTheirBytes() {
-        var details = new Report.Details("z", true, 3, List.of("b"), List.of(4), Map.of(5, 6L));
+        var details =
+                new Report.Details(
+                        "z",
+                        true,
+                        3,
+                        List.of("b"),
+                        List.of(4),
+                        Map.of(5, 6L),
+                        List.of(new Report.Split(7, 8, 9, 10)));
         var plain = new Report("a", 8, 9, 2, 10, 11, 12, true, List.of());
         assertRecord(
                 details,
@@ -214,7 +256,7 @@ class FormatTest {
                 bytes -> plain.withDetailsFrom(new Decoder(bytes, "a report")).details(),
                 """
                 01 00000001 7a 01 0000000000000003 00000001 00000001 62 00000001 00000004
-                00000001 00000005 0000000000000006
+                00000001 00000005 0000000000000006 00000001 00000007 00000008 00000009 000000000000000a
                 """);
         assertThat(plain.withDetailsFrom(new Decoder(hex("01"), "an old report"))).isEqualTo(plain);
         assertRecord(
@@ -276,8 +318,8 @@ class FormatTest {
     void entry_ofALaterVersionOrKind_isRefused() {
         assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("02 04"))))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class);
-        assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("01 06"))))
-                .hasMessageContaining("unknown kind 6");
+        assertThatThrownBy(() -> Entry.decode(ByteBuffer.wrap(hex("01 07"))))
+                .hasMessageContaining("unknown kind 7");
     }
 
     private static <T> void assertRecord(

@@ -190,6 +190,14 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
                 && replica.commit(effects).handle((_, failure) -> failure == null).join();
     }
 
+    /** Commits the split of a shard that this node leads. */
+    void split(int shard) {
+        ShardReplica replica = shard(shard);
+        Objects.requireNonNull(replica.beginRound(millis()));
+        replica.splitting().splitWithRound(replica.slots().upperHalf(), List.of());
+        replica.commit(new Effects(List.of(), 0, false)).join();
+    }
+
     /** Reads the local store. */
     public byte @Nullable [] get(int shard, String key) {
         Bucket bucket = Objects.requireNonNull(replica(shard)).store().findBucket(BUCKET);

@@ -235,6 +235,37 @@ class PlannerTest {
         assertThat(placement.preferredLeader(0)).isEqualTo("n2");
     }
 
+    @Test
+    void rebalance_oneLargeShard_givesItsNodesNoOthers() {
+        grow(6, 6);
+        var planner =
+                new Planner(placement, _ -> true).weighing(shard -> (shard == 0 ? 10L : 1L) << 30);
+        for (int moves = 0; planner.rebalance() != null; moves++) {
+            assertThat(moves).isLessThan(50);
+        }
+        placement = planner.result();
+
+        assertThat(replicaCounts()).containsExactlyInAnyOrder(1L, 1L, 1L, 5L, 5L, 5L);
+    }
+
+    @Test
+    void recordSplit_repeated_addsOneShardAndKeepsTheOthersSlots() {
+        grow(2, 3);
+        Placement before = placement;
+        apply(planner -> planner.recordSplit(0, 4095, "n2"));
+        apply(planner -> planner.recordSplit(0, 4095, "n2"));
+
+        assertThat(
+                        IntStream.range(0, placement.replicas().size())
+                                .mapToObj(placement::slots)
+                                .map(Object::toString))
+                .containsExactly("0-4095", "8192-16383", "4096-8191");
+        assertThat(placement.preferredLeader(2)).isEqualTo("n2");
+        assertThat(before.fits(placement)).isTrue();
+        apply(planner -> planner.configure("slots of 2", "4097-8191"));
+        assertThat(before.fits(placement)).isFalse();
+    }
+
     private void assertZonesApart() {
         long zones =
                 placement.members().stream()

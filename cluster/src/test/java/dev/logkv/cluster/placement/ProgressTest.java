@@ -136,12 +136,13 @@ class ProgressTest {
                 "leader",
                 0,
                 leaderIndex,
-                new Report.Details("", false, 0, unreached, List.of(), Map.of()));
+                new Report.Details("", false, 0, unreached, List.of(), Map.of(), List.of()));
         report(
                 "follower",
                 run,
                 followerIndex,
-                new Report.Details("", false, fsyncMillis, List.of(), leaderless, Map.of()));
+                new Report.Details(
+                        "", false, fsyncMillis, List.of(), leaderless, Map.of(), List.of()));
         view.progress().update(placement);
     }
 

@@ -20,6 +20,7 @@ import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,9 +43,11 @@ class ReplicaStoreTest {
 
     @TempDir Path root;
     private ReplicaStore store;
+    private Clones clones;
 
     @BeforeEach
-    void found() throws UnusableException {
+    void found() throws UnusableException, IOException {
+        clones = new Clones(root);
         store = found("store");
     }
 
@@ -60,7 +63,7 @@ class ReplicaStoreTest {
         assertThat(apply(store, 2, round(1, 0, 20, "term", Write.NO_DEADLINE))).isFalse();
         assertThat(apply(store, 2, round(2, -1, 30, "predecessor", Write.NO_DEADLINE))).isFalse();
 
-        assertThat(store.applied()).isEqualTo(new Applied(SHARD, 2, 2, 0, 10));
+        assertThat(store.applied()).isEqualTo(new Applied(SHARD, PLACEMENT.extent(0), 2, 2, 0, 10));
         assertThat(keys(store)).containsExactly("a");
     }
 
@@ -87,7 +90,7 @@ class ReplicaStoreTest {
         byte[] entry = round(1, -1, 10, "a", Write.NO_DEADLINE).encode();
         entry[0] = Encoder.VERSION + 1;
 
-        assertThatThrownBy(() -> store.apply(RaftLogs.entry(1, 0, entry)))
+        assertThatThrownBy(() -> store.apply(RaftLogs.entry(1, 0, entry), clones))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class);
         assertThat(store.applied().index()).isEqualTo(-1);
     }
@@ -239,8 +242,9 @@ class ReplicaStoreTest {
                         Map.of(setting, "")));
     }
 
-    private static boolean apply(ReplicaStore store, long term, Entry entry) {
-        return store.apply(RaftLogs.entry(term, store.applied().index() + 1, entry.encode()));
+    private boolean apply(ReplicaStore store, long term, Entry entry) {
+        return store.apply(
+                RaftLogs.entry(term, store.applied().index() + 1, entry.encode()), clones);
     }
 
     private static List<String> keys(ReplicaStore store) {

@@ -81,6 +81,6 @@
  * <p><b>Write stalls.</b> A commit that waited for the store would stop the reads too. A standalone
  * lane therefore asks its committer before each round, and {@code node.Pause} holds the writers
  * back for as long as the store says. On a replica, a stall delays only that shard, but also its
- * reads, since they are confirmed through the same log.
+ * reads, since they wait for the round in flight.
  */
 package dev.logkv.server.lane;

@@ -34,6 +34,9 @@ public final class RequestSlots {
         if (transaction == null || !command.has(Flag.RUNS_TRANSACTION)) {
             slots.add(command, request.arguments());
         } else if (!transaction.hasFailed()) {
+            if (shards > 1 && request.runs(session, queued -> queued.route().spansShards())) {
+                throw CommandException.notInTransaction(); // it was queued before the first split
+            }
             transaction.queue().forEach(queued -> slots.add(queued.command(), queued.request()));
             session.watched().keys().forEach(key -> slots.addKey(key.name()));
         }

@@ -2,14 +2,19 @@ package dev.logkv.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Directories;
+import dev.logkv.tests.cluster.harness.Keys;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,6 +61,54 @@ class LostQuorumTest {
         }
         assertThat(cluster.assertEqualDigests()).isEqualTo(4);
         assertThat(survivor.log()).contains("shard 0: recovered up to", "shard 1: recovered up to");
+    }
+
+    @Test
+    void recover_someShardsOfFiveNodes_leavesTheOthersServing() {
+        cluster.start(5, 1);
+        cluster.split(4);
+        cluster.rebalance();
+        IntStream.range(0, KEYS).forEach(i -> setUntilAcknowledged("key" + i, "value" + i));
+        cluster.assertEqualDigests();
+        ClusterStatus status = cluster.awaitSettled();
+        TestNode asked = cluster.leader(0);
+        assertThat(asked.run("CLUSTER RECOVER 0 " + asked.id())).contains("needs no recovery");
+        List<TestNode> lost =
+                cluster.followers(0).stream()
+                        .filter(node -> status.assigned(0).contains(node.id()))
+                        .toList();
+        lost.forEach(TestNode::kill);
+
+        var survivors = new TreeMap<Integer, String>();
+        for (int shard = 0; shard < 4; shard++) {
+            var left = new ArrayList<>(status.assigned(shard));
+            lost.forEach(node -> left.remove(node.id()));
+            int slot = (int) status.shards().get(shard).number("first_slot");
+            if (left.size() == 1) {
+                survivors.put(shard, left.getFirst());
+            } else {
+                setUntilAcknowledged(Keys.in(new SlotRange(slot, slot), "served"), "v");
+            }
+        }
+        assertThat(survivors).hasSizeBetween(1, 3);
+        survivors.forEach(
+                (shard, id) ->
+                        Await.until(
+                                () ->
+                                        assertThat(asked.call("CLUSTER", "RECOVER", shard, id))
+                                                .hasToString("+OK")));
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(cluster.client().run("GET key" + i)).isEqualTo("value" + i);
+            setUntilAcknowledged("key" + i, "new");
+        }
+
+        lost.forEach(TestNode::restart);
+        cluster.rebalance();
+        IntStream.range(0, KEYS)
+                .forEach(i -> assertThat(cluster.client().run("GET key" + i)).isEqualTo("new"));
+        assertThat(cluster.assertEqualDigests()).isEqualTo(12);
+        assertThat(lost)
+                .allMatch(node -> node.log().contains("shard 0 was recovered from another node"));
     }
 
     private TestNode node(Predicate<String> id) {

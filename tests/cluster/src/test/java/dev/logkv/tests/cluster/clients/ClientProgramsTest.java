@@ -3,14 +3,11 @@ package dev.logkv.tests.cluster.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.tests.cluster.harness.Programs;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
         matches = "true",
         disabledReason = "suite clients")
 class ClientProgramsTest extends SharedCluster {
-    private static final String IOREDIS = "ioredis@6.2.0";
 
     @TempDir static Path project;
 
@@ -36,11 +32,7 @@ class ClientProgramsTest extends SharedCluster {
 
     @BeforeAll
     static void install() throws IOException {
-        Programs.run(
-                "npm", "install", "--prefix", project, "--ignore-scripts", "--no-audit", IOREDIS);
-        try (InputStream script = ClientProgramsTest.class.getResourceAsStream("ioredis.js")) {
-            Files.copy(script, project.resolve("script.js"));
-        }
+        Ioredis.install(project);
     }
 
     @AfterEach

@@ -40,7 +40,10 @@ final class DiskFaults {
     }
 
     static void wipe(Stage stage) {
-        TestNode node = stage.victim();
+        wipe(stage, stage.victim());
+    }
+
+    static void wipe(Stage stage, TestNode node) {
         stage.note("wipe " + node);
         node.wipe();
         stage.outlast();

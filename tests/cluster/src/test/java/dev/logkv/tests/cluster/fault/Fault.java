@@ -37,7 +37,9 @@ enum Fault {
     CANCEL_REMOVAL(MembershipFaults::cancelRemoval),
     REPAIR(MembershipFaults::repair),
     MOVE_LEADER(MembershipFaults::moveLeader),
-    REBALANCE(MembershipFaults::rebalance);
+    REBALANCE(MembershipFaults::rebalance),
+    SPLIT(SplitFaults::interrupted),
+    SPLIT_CRASH(SplitFaults::crashing);
 
     @SuppressWarnings("ImmutableEnumChecker") // a stateless function
     private final Consumer<Stage> injection;

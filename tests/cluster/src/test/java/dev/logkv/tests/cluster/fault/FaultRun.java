@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,7 @@ final class FaultRun implements AutoCloseable {
         stage =
                 new Stage(
                         cluster,
-                        shards,
+                        new AtomicInteger(shards),
                         workload,
                         new Random(seed),
                         sandbox,

@@ -17,12 +17,13 @@ class LoopbackFaultTest {
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void history_underKillPauseClockJumpAndWipe_isLinearizable() {
-        cluster.start(3, 2);
+    void history_underSplitKillPauseClockJumpAndWipe_isLinearizable() {
+        cluster.start(3, 1);
 
         try (var run = new FaultRun(cluster, null, SEED)) {
             run.assertSurvives(
                     List.of(
+                            Fault.SPLIT,
                             Fault.KILL_LEADER,
                             Fault.PAUSE_LEADER,
                             Fault.CLOCK_FORWARD,

@@ -170,7 +170,7 @@ final class MembershipFaults {
     }
 
     /** Lets a change that has just begun run for a random time. */
-    private static void awaitAnyStep(Stage stage) {
+    static void awaitAnyStep(Stage stage) {
         LockSupport.parkNanos(stage.random().nextLong(Duration.ofMillis(600).toNanos()));
     }
 
@@ -189,7 +189,7 @@ final class MembershipFaults {
     }
 
     /** Repeats a command until a node accepts it. */
-    private static Reply administer(Stage stage, Object... command) {
+    static Reply administer(Stage stage, Object... command) {
         return Await.value(
                 () -> {
                     TestNode node = stage.pick(stage.cluster().runningNodes());

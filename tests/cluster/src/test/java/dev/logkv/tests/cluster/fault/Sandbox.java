@@ -88,7 +88,12 @@ final class Sandbox {
         Programs.run("mount", "--mkdir", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "tmpfs", disk);
         String tls = issue(name, "IP:" + address);
         String preload =
-                " env LD_PRELOAD=" + SLOW_FSYNC + " FSYNC_DELAY_FILE=" + delayFile(address);
+                " env LD_PRELOAD="
+                        + SLOW_FSYNC
+                        + " FSYNC_DELAY_FILE="
+                        + delayFile(address)
+                        + " CRASH_FILE="
+                        + crashFile(address);
         return new Host(
                 address,
                 PORT,
@@ -140,8 +145,23 @@ final class Sandbox {
 
     /** Sets how long each fsync of a node takes, including those that have begun. */
     void delayFsyncs(TestNode node, Duration delay) {
-        try (var file = new RandomAccessFile(delayFile(node.host().address()).toFile(), "rw")) {
-            file.setLength(delay.toMillis());
+        setLength(delayFile(node.host().address()), delay.toMillis());
+    }
+
+    /**
+     * Has a node killed at a step from now on, or never for 0. Each rename is between two steps.
+     */
+    void crashAt(TestNode node, int step) {
+        setLength(crashFile(node.host().address()), step);
+    }
+
+    private static Path crashFile(String address) {
+        return RUN.resolve(address + ".crash");
+    }
+
+    private static void setLength(Path path, long length) {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.setLength(length);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -23,8 +23,22 @@ class SandboxFaultTest {
 
     @Test
     void history_underFaultsOfEveryKind_isLinearizable() throws IOException {
-        var arguments = new ArrayList<>(List.of(Long.toString(SEED), Integer.toString(SHARDS)));
-        schedule().forEach(fault -> arguments.add(fault.name()));
+        run(SHARDS, schedule());
+    }
+
+    @Test
+    void splits_underKillsPartitionsAndWipes_areLinearizable() throws IOException {
+        run(1, Collections.nCopies(10, Fault.SPLIT));
+    }
+
+    @Test
+    void splits_withAKillAtEveryStep_areLinearizable() throws IOException {
+        run(1, Collections.nCopies(SplitFaults.SHARDS_MAX - 1, Fault.SPLIT_CRASH));
+    }
+
+    private static void run(int shards, List<Fault> faults) throws IOException {
+        var arguments = new ArrayList<>(List.of(Long.toString(SEED), Integer.toString(shards)));
+        faults.forEach(fault -> arguments.add(fault.name()));
         System.out.println("seed " + SEED);
 
         try (ChildJvm run =
@@ -56,6 +70,8 @@ class SandboxFaultTest {
         while (faults.size() < COUNT) {
             Collections.shuffle(kinds, random);
             faults.addAll(kinds);
+            // More shards would slow all later faults down.
+            kinds.removeIf(kind -> KINDS.equals(".*") && kind.name().startsWith("SPLIT"));
         }
         return faults.subList(0, COUNT);
     }

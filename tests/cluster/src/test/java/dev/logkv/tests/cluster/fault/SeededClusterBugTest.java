@@ -31,6 +31,16 @@ class SeededClusterBugTest {
         assertFound(SeededBug.LOCAL_READ, Violation.Kind.STALE_READ);
     }
 
+    @Test
+    void checker_parentServesTheSlotsThatItGaveAway_findsALostWrite() {
+        cluster.start(3, 1, node -> node.set("bug", SeededBug.PARENT_KEEPS_SLOTS));
+        try (var run = new FaultRun(cluster, null, SEED)) {
+            assertThat(run.runPhase(List.of(Fault.SPLIT)))
+                    .extracting(Violation::kind)
+                    .contains(Violation.Kind.LOST);
+        }
+    }
+
     private void assertFound(SeededBug bug, Violation.Kind expected) {
         cluster.start(3, 1, node -> node.set("bug", bug));
         var found = new TreeMap<Violation.Kind, Violation>();

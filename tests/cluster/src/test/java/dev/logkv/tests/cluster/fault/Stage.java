@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
  */
 record Stage(
         TestCluster cluster,
-        int shards,
+        AtomicInteger shardCount,
         Workload workload,
         Random random,
         Sandbox sandbox,
@@ -38,8 +39,12 @@ record Stage(
     /** With a healthy majority, every shard acknowledges a write within this time. */
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
 
+    int shards() {
+        return shardCount.get();
+    }
+
     int anyShard() {
-        return random.nextInt(shards);
+        return random.nextInt(shards());
     }
 
     TestNode anyLeader() {
@@ -160,7 +165,7 @@ record Stage(
 
     /** Starts a node with the list of peers, whatever its directory holds. */
     void launch(TestNode node) {
-        node.launch(cluster.peers(shards));
+        node.launch(cluster.peers(shards()));
     }
 
     /** Makes an empty node a member, by the list of peers or through one member. */

@@ -8,12 +8,14 @@ import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -49,11 +51,56 @@ public enum SeededBug {
                     ? CompletableFuture.completedFuture(null)
                     : replica.commit(effects);
         }
+    },
+
+    /** After the first split, shard 0 serves all slots for two more seconds. */
+    PARENT_KEEPS_SLOTS {
+        @Override
+        CompletableFuture<Void> commit(Replica replica, Effects effects) {
+            return replica.commit(effects);
+        }
+
+        @Override
+        Topology topology(Topology real) {
+            if (real.shards().size() == 1) {
+                unsplitNanos = System.nanoTime();
+            }
+            return real.shards().size() == 1
+                            || System.nanoTime() - unsplitNanos > TimeUnit.SECONDS.toNanos(2)
+                    ? real
+                    : new Topology(
+                            real.clusterId(),
+                            real.version(),
+                            real.self(),
+                            real.members(),
+                            List.of(
+                                    upTo(real.shards().get(0), Topology.SLOTS - 1),
+                                    upTo(real.shards().get(1), -1)),
+                            real.settings());
+        }
+
+        private static Topology.Shard upTo(Topology.Shard real, int lastSlot) {
+            return new Topology.Shard(
+                    real.index(),
+                    real.firstSlot(),
+                    lastSlot,
+                    real.term(),
+                    real.leader(),
+                    real.assigned(),
+                    real.copies(),
+                    false);
+        }
     };
+
+    private static volatile long unsplitNanos;
 
     private static SeededBug installed;
 
     abstract CompletableFuture<Void> commit(Replica replica, Effects effects);
+
+    Topology topology(Topology real) {
+        return real;
+    }
 
     void install() {
         installed = this;
@@ -116,7 +163,17 @@ public enum SeededBug {
                         cluster.start(decorate((Cluster.Observer) observer));
                         return null;
                     };
-            return intercept(Cluster.class, cluster, Map.of("start", start));
+            return intercept(
+                    Cluster.class,
+                    cluster,
+                    Map.of(
+                            "start",
+                            start,
+                            "topology",
+                            _ ->
+                                    installed == null
+                                            ? cluster.topology()
+                                            : installed.topology(cluster.topology())));
         }
 
         private Cluster.Observer decorate(Cluster.Observer observer) {
@@ -144,7 +201,19 @@ public enum SeededBug {
             // A load takes a while, so that faults find requests that are parked.
             LogKV store =
                     ColdStore.ifEnabled(replica.store(), () -> LockSupport.parkNanos(2_000_000));
-            return intercept(Replica.class, replica, Map.of("commit", commit, "store", _ -> store));
+            return intercept(
+                    Replica.class,
+                    replica,
+                    Map.of(
+                            "commit",
+                            commit,
+                            "store",
+                            _ -> store,
+                            "slots",
+                            _ ->
+                                    installed == PARENT_KEEPS_SLOTS && replica.shard() == 0
+                                            ? null
+                                            : replica.slots()));
         }
     }
 }

@@ -176,6 +176,38 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
         return runningNodes().stream().filter(node -> node != leader).toList();
     }
 
+    /** Splits shards, one after the other, and waits until they are settled. */
+    public void split(int shards) {
+        for (int count = awaitSettled().shards().size() + 1; count <= shards; count++) {
+            int wanted = count;
+            Await.until(
+                    () -> {
+                        assertSettled();
+                        runningNodes()
+                                .forEach(
+                                        node ->
+                                                assertThat(node.run("CLUSTER SPLIT " + wanted))
+                                                        .isEqualTo("nil"));
+                    });
+        }
+        awaitSettled();
+    }
+
+    /** Moves replicas and leaders until the cluster is balanced. */
+    public void rebalance() {
+        for (Reply move = null; move == null || !move.isNil(); ) {
+            move =
+                    Await.value(
+                            () -> {
+                                assertSettled();
+                                Reply reply =
+                                        runningNodes().getFirst().call("CLUSTER", "REBALANCE");
+                                assertThat(reply.isError()).as("%s", reply).isFalse();
+                                return reply;
+                            });
+        }
+    }
+
     /** Waits until {@link #assertSettled} holds. */
     public ClusterStatus awaitSettled() {
         return Await.value(this::assertSettled);

@@ -1,18 +1,23 @@
 package dev.logkv.tests.cluster.scenario;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.tests.cluster.harness.ClusterClient;
+import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
+import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** Clients that read and overwrite random keys in turn, without a pause. */
 final class FullLoad implements AutoCloseable {
@@ -46,6 +51,31 @@ final class FullLoad implements AutoCloseable {
                     command.add(value(random));
                 }
                 assertThat(connection.call(command.toArray())).hasToString("+OK");
+            }
+        }
+    }
+
+    /** Asserts that every key still has the value that {@link #fill} gave it. */
+    static void assertFilled(TestCluster cluster, int keys) {
+        for (ClusterStatus.Line shard : cluster.awaitSettled().shards()) {
+            var random = new SplittableRandom(-1);
+            var expected = new ArrayDeque<String>();
+            var slots =
+                    new SlotRange(
+                            (int) shard.number("first_slot"), (int) shard.number("last_slot"));
+            try (Connection connection = cluster.leader((int) shard.number("index")).connect()) {
+                for (int key = 0; key < keys; key++) {
+                    byte[] value = value(random);
+                    if (slots.contains(JedisClusterCRC16.getSlot(Integer.toString(key)))) {
+                        connection.send("GET", key);
+                        expected.add(new String(value, ISO_8859_1));
+                    }
+                    if (expected.size() == FILL_BATCH || key == keys - 1) {
+                        while (!expected.isEmpty()) {
+                            assertThat(connection.read().text()).isEqualTo(expected.remove());
+                        }
+                    }
+                }
             }
         }
     }

@@ -60,11 +60,13 @@ final class Release {
 
     /** Starts a node on this release, with more options of {@code serve}, and waits for it. */
     TestNode start(TestNode node, String options) throws IOException {
+        return startWith(node, "--raft-port " + node.host().raftPort() + " " + options);
+    }
+
+    /** Like {@link #start}, without a Raft port. */
+    TestNode startWith(TestNode node, String options) throws IOException {
         Path file = optionsFile(node.directory());
-        Files.writeString(
-                file,
-                "--port %s --raft-port %s %s"
-                        .formatted(node.host().port(), node.host().raftPort(), options));
+        Files.writeString(file, "--port " + node.host().port() + " " + options);
         try {
             return node.restart();
         } finally {

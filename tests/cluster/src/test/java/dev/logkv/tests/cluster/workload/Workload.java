@@ -2,8 +2,9 @@ package dev.logkv.tests.cluster.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
+import dev.logkv.tests.cluster.harness.Keys;
 import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -47,7 +49,7 @@ public final class Workload implements AutoCloseable {
 
     private final TestCluster cluster;
     private final Random seeds;
-    private final List<ShardKeys> shards = new ArrayList<>();
+    private final List<ShardKeys> shards = new CopyOnWriteArrayList<>();
     private final Recorder recorder = new Recorder();
     private final AtomicLong lastValue = new AtomicLong();
     private final List<CompletableFuture<Void>> threads = new ArrayList<>();
@@ -62,15 +64,16 @@ public final class Workload implements AutoCloseable {
     public Workload(TestCluster cluster, long seed) {
         this.cluster = cluster;
         seeds = new Random(seed);
-        TestNode node = cluster.runningNodes().getFirst();
-        for (ClusterStatus.Line shard : node.status().shards()) {
-            for (int i = 0; shards.size() == shard.number("index"); i++) {
-                long slot = node.call("CLUSTER", "KEYSLOT", "t" + i).integer();
-                if (slot >= shard.number("first_slot") && slot <= shard.number("last_slot")) {
-                    shards.add(new ShardKeys(shards.size(), "t" + i));
-                }
-            }
+        slots().forEach(this::cover);
+    }
+
+    /** Adds keys, so that both halves of every shard have some. */
+    public void prepareSplit() {
+        for (SlotRange slots : slots()) {
+            cover(new SlotRange(slots.first(), slots.upperHalf().first() - 1));
+            cover(slots.upperHalf());
         }
+        writeLongLivedKeys();
     }
 
     /** Starts a phase. */
@@ -169,6 +172,23 @@ public final class Workload implements AutoCloseable {
         isRunning = false;
         threads.forEach(CompletableFuture::join);
         threads.clear();
+    }
+
+    private List<SlotRange> slots() {
+        return cluster.runningNodes().getFirst().status().shards().stream()
+                .map(
+                        shard ->
+                                new SlotRange(
+                                        (int) shard.number("first_slot"),
+                                        (int) shard.number("last_slot")))
+                .toList();
+    }
+
+    private void cover(SlotRange slots) {
+        String tag = Keys.in(slots, "t");
+        if (shards.stream().noneMatch(keys -> keys.tag().equals(tag))) {
+            shards.add(new ShardKeys(shards.size(), tag));
+        }
     }
 
     private Reply read(Request read) {

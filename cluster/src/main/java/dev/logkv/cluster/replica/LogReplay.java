@@ -1,0 +1,58 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.raft.RaftDirectory;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Applies a stopped replica's whole Raft log, committed or not. Its store must then leave its
+ * group.
+ */
+public final class LogReplay {
+    private LogReplay() {}
+
+    /** Syncs the store, and logs how far it has got. */
+    public static void run(ReplicaStore store, RaftDirectory raft, Clones clones)
+            throws IOException {
+        Applied before = store.applied();
+        var isStale = new AtomicBoolean();
+        try {
+            if (raft.exists()) {
+                raft.readLog(
+                        entry -> {
+                            if (entry.index() == before.index()) {
+                                // A snapshot has replaced the store, and superseded this log.
+                                isStale.set(entry.term() != before.term());
+                            } else if (entry.index() > before.index() && !isStale.get()) {
+                                store.apply(entry, clones);
+                            }
+                        });
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read the Raft log after entry %s: %s. Copy the shard from another survivor, or delete %s to continue without the rest"
+                            .formatted(
+                                    store.applied().index(), Problems.rootMessage(e), raft.root()),
+                    e);
+        } finally {
+            store.sync();
+        }
+        Applied after = store.applied();
+        Problems.LOG.log(
+                Level.WARNING,
+                "%s: recovered up to entry %s of term %s, as of %s; %s"
+                        .formatted(
+                                raft.shard(),
+                                after.index(),
+                                after.term(),
+                                Instant.ofEpochMilli(after.millis()),
+                                raft.exists()
+                                        ? after.index()
+                                                - before.index()
+                                                + " entries were only in the Raft log"
+                                        : "there is no Raft log, which may have had later writes"));
+    }
+}

@@ -1,0 +1,168 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.Encoder;
+import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.base.UnusableException;
+import dev.logkv.cluster.placement.ClusterView;
+import dev.logkv.cluster.placement.Placement;
+import dev.logkv.cluster.raft.LogEntry;
+import dev.logkv.cluster.raft.RaftDirectory;
+import dev.logkv.cluster.raft.Voter;
+import dev.logkv.server.spi.SlotRange;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How this node's replica enters a Raft group that a split or a recovery has made. Only the shard's
+ * thread uses it.
+ *
+ * <p>Such a group's first voters create their own Raft files, which is safe once: a voter that did
+ * so again would have forgotten its votes. A file outside the shard's directory therefore records
+ * that the group has run here.
+ */
+final class Origin {
+    private final ShardDirectory directory;
+    private final ShardId shard;
+    private final ShardResources resources;
+    private final Clones clones;
+    private final ClusterView view;
+    private final int firstSlot;
+    private final Path started;
+
+    Origin(ShardDirectory directory, ShardResources resources, ClusterView view) {
+        this.directory = directory;
+        this.resources = resources;
+        this.view = view;
+        shard = directory.shard();
+        clones = resources.clones();
+        firstSlot = view.placement().slots(shard.index()).first();
+        started = resources.node().resolve("started", shard.group().toString());
+    }
+
+    /** Moves a replica of the group before a recovery out of the way. It may have lost writes. */
+    void setAsideSuperseded() throws IOException {
+        if (shard.generation() > ShardId.SPLIT
+                && !isSurvivor()
+                && !directory.raft().exists()
+                && Files.exists(directory.raft().root())) {
+            Path superseded = resources.node().resolve("superseded");
+            Path target = superseded.resolve(shard.index() + "-" + UUID.randomUUID());
+            DurableFiles.createDirectories(superseded);
+            DurableFiles.move(directory.root(), target);
+            Problems.LOG.log(
+                    Level.WARNING,
+                    shard
+                            + " was recovered from another node. This node's former replica may have writes that were lost then; it stays in "
+                            + target
+                            + " until you delete it");
+        }
+    }
+
+    /**
+     * Returns whether another replica on this node may still make the store, by applying the split.
+     */
+    boolean awaitsClone() {
+        // In this order, because a parent makes the clone before it gives up the slots.
+        return shard.generation() == ShardId.SPLIT
+                && isNew()
+                && resources.hasAncestor().test(shard.index())
+                && !clones.has(firstSlot);
+    }
+
+    /**
+     * Returns whether this node is one of the first voters, and has never voted. It may then start
+     * from any replica's snapshot, even if no leader can be elected without it.
+     */
+    boolean hasUnusedVote() {
+        return isNew()
+                && view.reports().copies(shard.index()).stream()
+                        .anyMatch(copy -> copy.configuration().voters().contains(view.id()));
+    }
+
+    /** Creates the missing Raft files and returns the open store, or null if it must be copied. */
+    @Nullable ReplicaStore begin() throws IOException, UnusableException {
+        boolean isCloned = shard.generation() == ShardId.SPLIT && clones.has(firstSlot);
+        if (!isNew() || !(isCloned || isSurvivor())) {
+            return null;
+        }
+        LogEntry split = isCloned ? clones.moveTo(firstSlot, directory) : null;
+        ReplicaStore store =
+                ReplicaStore.openIf(
+                        directory.store(),
+                        applied ->
+                                applied.shard().cluster().equals(shard.cluster())
+                                        && applied.slots().contains(firstSlot),
+                        resources.storeOptions().apply(directory.store()));
+        try {
+            if (!store.applied().shard().equals(shard)) {
+                if (split == null) {
+                    recover(store);
+                } else {
+                    takeUpperHalf(store, split);
+                }
+            }
+            directory.raft().create(Objects.requireNonNull(store.configuration()));
+            return store;
+        } catch (IOException | RuntimeException e) {
+            try (store) {
+                throw e;
+            }
+        }
+    }
+
+    /** Must precede the start of the group. */
+    void recordStart() throws IOException {
+        if (isNew()) {
+            DurableFiles.createDirectories(Objects.requireNonNull(started.getParent()));
+            DurableFiles.write(started, new Encoder().toBytes());
+        }
+    }
+
+    /** Deletes the rest of a used clone, or one that has come too late. */
+    void discardClone() throws IOException {
+        clones.discard(firstSlot);
+    }
+
+    private void takeUpperHalf(ReplicaStore store, LogEntry logged) {
+        var split = (Entry.Split) Entry.decode(Objects.requireNonNull(logged.data()));
+        Applied parent = store.applied().accepting(logged, split.round().millis());
+        store.begin(
+                parent.with(new SlotRange(firstSlot, parent.slots().last())).startOf(shard),
+                store.configuration(),
+                view.placement(),
+                split);
+    }
+
+    private void recover(ReplicaStore store) throws IOException {
+        LogReplay.run(
+                store, new RaftDirectory(directory.raft().root(), store.applied().shard()), clones);
+        Placement placement = view.placement();
+        // It may have missed a split, or have one that the placement lacks.
+        int lastSlot =
+                Math.min(store.applied().slots().last(), placement.slots(shard.index()).last());
+        var self = Voter.of(view.id(), resources.peers().self().address());
+        store.begin(
+                store.applied().with(new SlotRange(firstSlot, lastSlot)).startOf(shard),
+                LogEntry.firstConfiguration(List.of(self)),
+                placement,
+                null);
+    }
+
+    private boolean isNew() {
+        return shard.generation() != ShardId.FOUNDED && !Files.exists(started);
+    }
+
+    private boolean isSurvivor() {
+        Placement placement = view.placement();
+        return placement.shard(shard.index()).equals(shard)
+                && view.id().equals(placement.survivor(shard.index()));
+    }
+}

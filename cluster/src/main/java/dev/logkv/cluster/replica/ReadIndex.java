@@ -1,0 +1,114 @@
+package dev.logkv.cluster.replica;
+
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.cluster.raft.Voter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms a round that has only read, by the Raft paper's read-index rule: if a majority is still
+ * in the leader's term after the round, no other leader can have committed anything before it.
+ * Whenever that is not proven soon, the round goes through the log instead, which also decides how
+ * it fails. Thread-safe.
+ *
+ * <p>Most rounds ask only the voters that were the first to answer, which halves the messages.
+ */
+final class ReadIndex {
+    /** All voters are asked once in this many rounds, to find the fastest again. */
+    private static final int SURVEY_ROUNDS = 64;
+
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private record Attempt(CompletableFuture<Boolean> result, long startNanos) {}
+
+    private final RaftGroup group;
+    private final TermCheck terms;
+    private final NodeClock clock;
+    private volatile List<Voter> fastest = List.of();
+    private volatile @Nullable Attempt attempt;
+    private volatile boolean isStopped;
+
+    /** The server's thread only. */
+    private long rounds;
+
+    ReadIndex(RaftGroup group, TermCheck terms, NodeClock clock) {
+        this.group = group;
+        this.terms = terms;
+        this.clock = clock;
+    }
+
+    /**
+     * Finds out whether a round has read the newest state, after the round.
+     *
+     * @param read what this replica had applied when it began the round, as the leader of a term
+     */
+    CompletableFuture<Boolean> confirm(Applied read, long term) {
+        RaftGroup.Configuration configuration = group.configuration();
+        // A later entry is undecided, changes the voters, or was applied under the round's reads.
+        if (read.term() != term
+                || group.lastIndex() != read.index()
+                || configuration.isJoint()
+                || group.term() != term) {
+            return CompletableFuture.completedFuture(false);
+        }
+        var others = new ArrayList<>(configuration.voters());
+        boolean votes = others.removeIf(voter -> voter.id().equals(terms.peers().self().id()));
+        int needed = configuration.voters().size() / 2;
+        if (!votes || needed == 0) {
+            return CompletableFuture.completedFuture(votes);
+        }
+        List<Voter> known = fastest;
+        fastest = List.of();
+        boolean asksAll =
+                ++rounds % SURVEY_ROUNDS == 0
+                        || known.size() != needed
+                        || !others.containsAll(known);
+        return ask(asksAll ? others : known, needed, read.shard(), term);
+    }
+
+    /** Gives up on voters that take too long. */
+    void checkTimeout() {
+        Attempt last = attempt;
+        if (last != null && (isStopped || clock.nanos() - last.startNanos() > PATIENCE_NANOS)) {
+            last.result().complete(false);
+        }
+    }
+
+    void stop() {
+        isStopped = true;
+        checkTimeout();
+    }
+
+    private CompletableFuture<Boolean> ask(
+            List<Voter> voters, int needed, ShardId shard, long term) {
+        var result = new CompletableFuture<Boolean>();
+        attempt = new Attempt(result, clock.nanos());
+        var agreeing = new CopyOnWriteArrayList<Voter>();
+        var spare = new AtomicInteger(voters.size() - needed);
+        for (Voter voter : voters) {
+            var _ =
+                    terms.isInTerm(voter, shard, term)
+                            .thenAccept(
+                                    agrees -> {
+                                        if (agrees
+                                                && agreeing.add(voter)
+                                                && agreeing.size() >= needed
+                                                && !result.isDone()) {
+                                            fastest = List.copyOf(agreeing);
+                                            result.complete(true);
+                                        } else if (!agrees && spare.decrementAndGet() < 0) {
+                                            result.complete(false);
+                                        }
+                                    });
+        }
+        checkTimeout(); // no one else does after a stop
+        return result;
+    }
+}
