@@ -2,6 +2,7 @@ package dev.logkv.lua;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.ScriptException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -87,7 +88,8 @@ final class Guard implements AutoCloseable {
         boolean aborted;
         synchronized (this) {
             running = 0;
-            aborted = failure != null && !(failure instanceof CacheMiss); // a miss is routine
+            boolean isRoutine = failure instanceof CacheMiss || failure instanceof Postponed;
+            aborted = failure != null && !isRoutine;
             failure = null;
         }
         clearHook(main);

@@ -16,8 +16,8 @@ import dev.logkv.server.script.ScriptRules;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Interpreter;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wires a server without its ports: the shared state, the lanes, admission and the commands. */
@@ -37,10 +37,10 @@ final class Core {
      * command table} and calls {@link #start}. These steps may run on any one thread.
      *
      * @param backend that of the home lane
-     * @param interpreter null to disable scripts. The caller closes it after the end
+     * @param interpreters null to disable scripts
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
-    Core(Node node, Backend backend, @Nullable Interpreter interpreter) {
+    Core(Node node, Backend backend, @Nullable Supplier<Interpreter> interpreters) {
         this.node = node;
         int commandBytesMax = node.limits().commandBytesMax();
         stores = new Stores(backend.store());
@@ -54,22 +54,19 @@ final class Core {
                         node.statistics(),
                         node.failures(),
                         lanes,
-                        interpreter != null);
+                        interpreters != null);
         scripts =
-                interpreter == null
+                interpreters == null
                         ? null
                         : new Scripts(
-                                interpreter,
+                                interpreters,
                                 new ScriptRules(
                                         commands, node.cluster(), node.statistics().unsupported()),
                                 node.pubSub(),
                                 node.statistics(),
                                 node.failures(),
-                                commandBytesMax);
-        functions =
-                interpreter == null
-                        ? null
-                        : new Functions(interpreter, Objects.requireNonNull(scripts));
+                                node.limits());
+        functions = scripts == null ? null : new Functions(scripts);
     }
 
     Node node() {
@@ -118,9 +115,12 @@ final class Core {
         return lanes.stop();
     }
 
-    /** See {@link Lanes#close}. */
+    /** Closes the {@linkplain Lanes#close lanes} and the interpreters. */
     void close() {
         lanes.close();
+        if (scripts != null) {
+            scripts.close();
+        }
     }
 
     /** Completes when the cluster has removed this node; fails if the node cannot continue. */

@@ -17,7 +17,6 @@ import dev.logkv.server.node.Node;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
-import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
@@ -71,7 +70,7 @@ public final class LogKVServer implements AutoCloseable {
     private final Compactions compactions;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
-    private volatile @Nullable Interpreter interpreter;
+
     private volatile boolean closing;
 
     /** Serves either a store or a cluster. */
@@ -112,8 +111,13 @@ public final class LogKVServer implements AutoCloseable {
                                             new StoreCommitter(store, options.durability())),
                                     node.failures());
             ScriptOptions scripts = options.scripts();
-            interpreter = scripts == null ? null : scripts.createInterpreter(options.limits());
-            core = new Core(node, home, interpreter);
+            core =
+                    new Core(
+                            node,
+                            home,
+                            scripts == null
+                                    ? null
+                                    : () -> scripts.createInterpreter(options.limits()));
             compactions = new Compactions(core.stores(), cluster);
             listener =
                     SocketTransport.listen(
@@ -406,7 +410,7 @@ public final class LogKVServer implements AutoCloseable {
         EventLoops.stop(loop);
         Optional.ofNullable(core).ifPresent(Core::close); // null if the start has failed early
         Optional.ofNullable(http).ifPresent(HttpPort::close);
-        Optional.ofNullable(interpreter).ifPresent(Interpreter::close);
+
         SERVED.remove(store);
     }
 }

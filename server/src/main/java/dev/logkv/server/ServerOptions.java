@@ -13,6 +13,7 @@ import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.keyspace.EvictionPolicy;
+import dev.logkv.server.lane.ShardThreads;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
@@ -188,6 +189,8 @@ public final class ServerOptions {
         private int keepAliveSeconds = Clients.KEEP_ALIVE_SECONDS_DEFAULT;
         private int ioThreads =
                 SocketThreads.defaultCount(Runtime.getRuntime().availableProcessors());
+        private int shardThreads =
+                ShardThreads.defaultCount(Runtime.getRuntime().availableProcessors());
         private boolean sync;
         private @Nullable Compression compression;
         private boolean verifyReads = true;
@@ -323,6 +326,17 @@ public final class ServerOptions {
          */
         public Builder ioThreads(int threads) {
             ioThreads = (int) checked("ioThreads", threads, 1, SocketThreads.COUNT_MAX);
+            return this;
+        }
+
+        /**
+         * Sets the number of threads on which a node runs the commands of different shards in
+         * parallel, at most 128. With 0, one thread runs all commands, as it always does on a
+         * standalone server and with one shard. The default is the number of cores, at most 8, and
+         * 0 with one core.
+         */
+        public Builder shardThreads(int threads) {
+            shardThreads = (int) checked("shardThreads", threads, 0, ShardThreads.COUNT_MAX);
             return this;
         }
 
@@ -683,7 +697,7 @@ public final class ServerOptions {
                             new NodeSettings.Policy(zone, electionTimeout, repairAfter),
                             sentinelName),
                     scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
-                    Limits.of(clientsMax, memoryBytes, roundNanosMax),
+                    Limits.of(clientsMax, memoryBytes, roundNanosMax, shardThreads),
                     notifications,
                     hasShutdownCommand,
                     clock);

@@ -54,7 +54,7 @@ class CoreTest {
                     loop,
                     null,
                     null,
-                    Limits.of(10, 64 << 20, Long.MAX_VALUE),
+                    Limits.of(10, 64 << 20, Long.MAX_VALUE, 0),
                     ServerOptions.defaults().newDiskBound(),
                     InstantSource.system(),
                     UserSource.OPEN);

@@ -159,6 +159,14 @@ final class ServeArguments {
     @Nullable Integer ioThreads;
 
     @Option(
+            names = "--shard-threads",
+            paramLabel = "N",
+            description =
+                    "Threads that run the commands of a node's shards in parallel; 0 for none."
+                            + " Default: the number of cores, at most 8, and 0 with one core.")
+    @Nullable Integer shardThreads;
+
+    @Option(
             names = "--notify-keyspace-events",
             paramLabel = "CLASSES",
             description =

@@ -74,13 +74,18 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         if (given.port != null) {
             options.port(NumberOption.checkedPort("--port", given.port, 0));
         }
-        if (given.ioThreads != null) {
-            try {
+        try {
+            if (given.ioThreads != null) {
                 options.ioThreads(given.ioThreads);
-            } catch (IllegalArgumentException e) {
-                throw CommandFailure.usage(
-                        String.valueOf(e.getMessage()).replace("ioThreads", "--io-threads"));
             }
+            if (given.shardThreads != null) {
+                options.shardThreads(given.shardThreads);
+            }
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.usage(
+                    String.valueOf(e.getMessage())
+                            .replace("ioThreads", "--io-threads")
+                            .replace("shardThreads", "--shard-threads"));
         }
         if (password != null) {
             options.password(password);

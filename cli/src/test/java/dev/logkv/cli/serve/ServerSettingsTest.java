@@ -128,6 +128,7 @@ class ServerSettingsTest {
         fails(() -> settings("--http-host", "db1"), ExitCodes.USAGE, "needs --http-port");
         fails(() -> settings("--max-clients", "0"), ExitCodes.USAGE, "--max-clients is 0");
         fails(() -> settings("--io-threads", "0"), ExitCodes.USAGE, "--io-threads is 0");
+        fails(() -> settings("--shard-threads", "129"), ExitCodes.USAGE, "--shard-threads is 129");
         fails(() -> settings("--notify-keyspace-events", "Eq"), ExitCodes.USAGE, "are 'Eq'");
         fails(() -> settings("--bind", ""), ExitCodes.USAGE, "--bind ''");
         fails(() -> settings("--tls-ca", empty), ExitCodes.USAGE, "both --tls-cert and --tls-key");

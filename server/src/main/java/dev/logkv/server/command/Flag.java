@@ -62,6 +62,8 @@ public enum Flag {
     CACHES_SCRIPT,
     /** Scripts may call it, although it does not work on stored data. */
     IN_SCRIPTS,
+    /** It uses no state of its connection or the node, so scripts may call it on any thread. */
+    STATELESS,
     /** It looks up a function, so even without keys it must run on a shard. */
     CALLS_FUNCTION,
     /**

@@ -6,6 +6,7 @@ import dev.logkv.server.connection.ClientState.Plain;
 import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -220,6 +221,11 @@ public final class Client implements Transport.Receiver {
             return null;
         }
         return next == null ? null : next.request();
+    }
+
+    /** See {@link Intake#admitEarly}. */
+    public @Nullable Run admitEarly(Owner lane, Run first, byte[][] arguments) {
+        return intake.admitEarly(this, lane, first, arguments);
     }
 
     private @Nullable Pending admitIn(@Nullable Owner lane) {

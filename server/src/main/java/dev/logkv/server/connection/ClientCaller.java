@@ -9,25 +9,28 @@ public interface ClientCaller extends Caller {
 
     Client client();
 
+    /** Returns the client's session, or on a shard thread a copy of it. */
+    ClientSession session();
+
     @Override
     default int database() {
-        return client().session().database();
+        return session().database();
     }
 
     @Override
     default boolean mayReadAllKeys(Command command, byte[][] request) {
-        User user = client().session().user();
+        User user = session().user();
         return user != null && user.mayReadAllKeys(command, request, database());
     }
 
     @Override
     default boolean maySeeBucket(byte[] bucket) {
-        User user = client().session().user();
+        User user = session().user();
         return user != null && user.maySeeBucket(bucket);
     }
 
     @Override
     default boolean knowsRedis72() {
-        return client().session().libraryName().length > 0 && !isInScript();
+        return session().libraryName().length > 0 && !isInScript();
     }
 }

@@ -132,6 +132,11 @@ public final class ClientInput {
         return parser.queuedBytes() + aheadBytes;
     }
 
+    /** Returns whether admission would find neither a request, an error nor the end. */
+    public boolean isDrained() {
+        return pending == null && queuedBytes() == 0 && aheadError == null && !hasEnded;
+    }
+
     /** Returns whether the peer has said that it sends no more. */
     public boolean hasEnded() {
         return hasEnded;

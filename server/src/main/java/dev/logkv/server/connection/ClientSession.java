@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.storage.Bytes;
@@ -36,6 +37,11 @@ public final class ClientSession {
 
     ClientSession(@Nullable User user) {
         this.user = user;
+    }
+
+    /** Returns the {@linkplain ClientCaller#session session} in which a command runs. */
+    public static ClientSession of(Call call) {
+        return ((ClientCaller) call.caller()).session();
     }
 
     /** Starts the next request. The reply to the previous one must have been queued. */
@@ -82,6 +88,11 @@ public final class ClientSession {
     /** Returns the user, or null before authentication. */
     public @Nullable User user() {
         return user;
+    }
+
+    /** Returns whether its user may run a request now. A denial is not logged. */
+    public boolean permits(Command command, byte[][] request) {
+        return user != null && user.check(command, request, database) == null;
     }
 
     public void setUser(@Nullable User user) {

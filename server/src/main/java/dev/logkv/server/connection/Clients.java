@@ -112,8 +112,10 @@ public final class Clients {
 
     /** Closes a connection at once, discarding its unread output. */
     public void kill(Client client) {
-        remove(client);
-        client.transport().abort();
+        Branch branch = client.branch();
+        Client connection = branch == null ? client : branch.fanout().client();
+        remove(connection);
+        connection.transport().abort();
     }
 
     /** Returns the limit for connections. Any thread may call this. */

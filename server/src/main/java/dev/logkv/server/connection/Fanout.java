@@ -26,6 +26,7 @@ public final class Fanout {
     /** The branch of each request whose reply the client does not have yet, in order. */
     private final ArrayDeque<Branch> order = new ArrayDeque<>();
 
+    private boolean isOver;
     private long bytes;
     private int blockedBranches;
     private int parkedBranches;
@@ -91,8 +92,8 @@ public final class Fanout {
 
     /** Sends what was written, and lets the client continue after the last reply. */
     void flush() {
-        if (client.hasEnded()) {
-            return;
+        if (isOver) {
+            return; // the client may be in its next wait by now
         }
         client.output().flush();
         if (order.isEmpty()) {
@@ -119,6 +120,7 @@ public final class Fanout {
 
     /** Drops the requests that have not run, and the replies that have not been written. */
     void cancel() {
+        isOver = true;
         if (!order.isEmpty()) {
             order.clear();
             for (Branch branch : byShard.values()) {

@@ -10,26 +10,30 @@ package dev.logkv.server.connection;
  *     transaction writes, its working memory, and its reply
  * @param totalBytesMax each of: the input of all clients, and their unread output
  * @param roundNanosMax the time after which a round starts no further command
+ * @param shardThreads the threads that run commands beside the event loop
  */
 public record Limits(
         int clientsMax,
         int bulkBytesMax,
         int commandBytesMax,
         long totalBytesMax,
-        long roundNanosMax) {
+        long roundNanosMax,
+        int shardThreads) {
 
     /** Redis's limit for a string. */
     private static final int BULK_BYTES_MAX = 512 << 20;
 
     private static final int COMMAND_BYTES_MAX = 1 << 30;
 
-    public static Limits of(int clientsMax, long memoryBytes, long roundNanosMax) {
+    public static Limits of(
+            int clientsMax, long memoryBytes, long roundNanosMax, int shardThreads) {
         return new Limits(
                 clientsMax,
                 (int) Math.min(memoryBytes / 12, BULK_BYTES_MAX),
                 (int) Math.min(memoryBytes / 11, COMMAND_BYTES_MAX),
                 memoryBytes / 4,
-                roundNanosMax);
+                roundNanosMax,
+                shardThreads);
     }
 
     /**
@@ -37,5 +41,10 @@ public record Limits(
      */
     public long clientOutputBytesMax() {
         return 2L * commandBytesMax;
+    }
+
+    /** Returns each shard thread's part of {@link #commandBytesMax}. */
+    public long shareBytes() {
+        return commandBytesMax / (2L * Math.max(1, shardThreads));
     }
 }

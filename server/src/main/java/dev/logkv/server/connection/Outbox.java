@@ -96,7 +96,7 @@ public final class Outbox {
     }
 
     /** Starts a reply to a client, and returns its position in {@link #replies}. */
-    public int begin(Client client) {
+    private int begin(Client client) {
         return replies.begin(client.session().isResp3());
     }
 
@@ -110,18 +110,19 @@ public final class Outbox {
     }
 
     /** Replaces what has been written after a position with an error. */
-    public void replaceWithError(int from, String error) {
+    private void replaceWithError(int from, String error) {
         replies.truncate(from);
         replies.error(error);
         statistics.addError(error);
     }
 
-    /** Queues the reply to a command, which starts at a position. */
-    public void end(Client client, Command command, int from) {
+    /** Queues the reply to a command, which is between two positions. */
+    public void end(Client client, Command command, int from, int to) {
         // The confirmations of subscriptions are messages, which cannot be turned off.
         add(
                 client,
                 from,
+                to,
                 client.session().isMuted() && !command.has(Flag.CHANGES_SUBSCRIPTIONS),
                 dependence);
     }
@@ -158,7 +159,7 @@ public final class Outbox {
     public void reply(Client client, Consumer<ReplyBuffer> writer, @Nullable Dependence basis) {
         int from = begin(client);
         writer.accept(replies);
-        add(client, from, client.session().isMuted(), basis);
+        add(client, from, replies.position(), client.session().isMuted(), basis);
     }
 
     /** Queues an error that no command produced. */
@@ -295,20 +296,20 @@ public final class Outbox {
     }
 
     /** A muted reply is queued as an empty one, because it may mark a change of protocol. */
-    private void add(Client client, int from, boolean muted, @Nullable Dependence basis) {
+    private void add(Client client, int from, int to, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
         }
         Branch branch = client.branch();
         if (branch != null) {
-            branch.countQueued(replies.position() - from);
+            branch.countQueued(to - from);
         }
         hold(client);
         outputs.add(
                 new Reply(
                         client,
                         from,
-                        replies.position(),
+                        muted ? from : to,
                         client.session().isResp3(),
                         muted ? null : basis));
     }

@@ -1,12 +1,13 @@
 package dev.logkv.server.connection;
 
 /**
- * What a request keeps between its attempts, once it has parked or was postponed. Confined to the
- * event loop, except for {@link #giveUp}.
+ * What a request keeps between its attempts, once it has parked or was postponed. Only the event
+ * loop changes it, except for {@link #giveUp}.
  */
 public final class Retry {
     private final long seed;
     private int parks;
+    private boolean needsLoop;
     private long undoneNanos;
     private volatile boolean isGivenUp;
 
@@ -33,6 +34,15 @@ public final class Retry {
     public void park(long attemptNanos) {
         parks++;
         undoneNanos += attemptNanos;
+    }
+
+    /** Records that a shard thread has postponed the request. */
+    public void keepOnLoop() {
+        needsLoop = true;
+    }
+
+    public boolean needsLoop() {
+        return needsLoop;
     }
 
     /** Records that the request reads more than can be loaded for it. */

@@ -1,6 +1,6 @@
 package dev.logkv.server.connection;
 
-/** The server's end of a connection. All calls are on the event loop. */
+/** The server's end of a connection. All calls but {@link #remoteAddress} are on the event loop. */
 public interface Transport {
 
     /** What a transport reports to: a {@link Client}, or a relay to one on another thread. */

@@ -1,6 +1,7 @@
 /**
  * Connections: what a client has sent, what it is doing, and what it may be told. Everything here
- * is confined to the event loop. This package knows lanes only as an {@link
+ * is confined to the event loop. A shard thread gets a copy of the session, and reads only the
+ * address of the client. This package knows lanes only as an {@link
  * dev.logkv.server.connection.Owner}, and routing only as an {@link
  * dev.logkv.server.connection.Intake}.
  *

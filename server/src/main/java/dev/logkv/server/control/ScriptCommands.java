@@ -69,7 +69,7 @@ public final class ScriptCommands {
 
     private void eval(Call call) {
         int end = endOfKeys(call, call.integer(2));
-        String sha = scripts().add(call.argument(1));
+        String sha = scripts().add(call, call.argument(1));
         scripts().run(call, sha, call.arguments(3, end), call.arguments(end));
     }
 
@@ -103,7 +103,7 @@ public final class ScriptCommands {
         call.reply().ok();
     }
 
-    /** No command runs beside a script; the time limit ends it instead. */
+    /** Only the time limit ends a script. */
     private static void kill(Call call) {
         throw new CommandException("NOTBUSY No scripts in execution right now.");
     }

@@ -3,6 +3,7 @@ package dev.logkv.server.control;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NAMES_LEADER;
+import static dev.logkv.server.command.Flag.STATELESS;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
@@ -58,7 +59,10 @@ public final class ServerCommands {
                 .ordinary(FAST, IN_SCRIPTS)
                 .about(Category.READ)
                 .runs(ServerCommands::version);
-        group.node("time", 1, "").noKeys().ordinary(FAST, IN_SCRIPTS).runs(ServerCommands::time);
+        group.node("time", 1, "")
+                .noKeys()
+                .ordinary(FAST, IN_SCRIPTS, STATELESS)
+                .runs(ServerCommands::time);
         group.node("role", 1, "")
                 .noKeys()
                 .admin(FAST, NAMES_LEADER)

@@ -71,7 +71,7 @@ public final class TransactionCommands {
 
     /** If the request parks, the keys stay watched, and the retry checks them again. */
     private static void exec(Call call) {
-        ClientSession session = Client.of(call).session();
+        ClientSession session = ClientSession.of(call);
         Transaction transaction = transactionOf(session, "EXEC");
         WatchedKeys watched = session.detachTransaction();
         try {
@@ -95,7 +95,7 @@ public final class TransactionCommands {
             call.reply().nilArray();
             return;
         }
-        Execution.of(call).onUndo(Client.of(call).session().save());
+        Execution.of(call).onUndo(ClientSession.of(call).save());
         call.reply().array(transaction.queue().size());
         try {
             for (Transaction.Queued queued : transaction.queue()) {

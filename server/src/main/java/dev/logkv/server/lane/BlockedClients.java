@@ -8,16 +8,17 @@ import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Pause;
 import dev.logkv.server.resp.RequestParser;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +66,9 @@ final class BlockedClients {
     private final Pause pause;
     private final Parking parking;
     private final ScheduledExecutorService loop;
-    private final Map<Key, Waiters> byKey = new HashMap<>();
+
+    /** Concurrent only for {@link #mayWake}. */
+    private final Map<Key, Waiters> byKey = new ConcurrentHashMap<>();
 
     /** The keys with waiting clients that have changed, oldest change first. */
     private final LinkedHashSet<Key> changed = new LinkedHashSet<>();
@@ -131,6 +134,15 @@ final class BlockedClients {
                         return waiters.byCondition.isEmpty() ? null : waiters;
                     });
         }
+    }
+
+    /** Returns whether an event may end a wait. Any thread may call this. */
+    boolean mayWake(KeyEvent event) {
+        return !byKey.isEmpty()
+                && ((event instanceof KeyEvent.Modified(Key changedKey)
+                                && byKey.containsKey(changedKey))
+                        || (event instanceof KeyEvent.Signaled(Key signaledKey)
+                                && byKey.containsKey(signaledKey)));
     }
 
     void modified(Key key) {

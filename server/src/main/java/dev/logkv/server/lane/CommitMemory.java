@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /**
- * The memory that the rounds of all lanes hold during their commits. Each round is bounded, but a
- * node may have many shards whose commits hang, so further rounds wait while the sum is too large.
+ * The memory that the rounds of all lanes hold during their offloads and commits. Each round is
+ * bounded, but a node may have many shards whose commits hang, so further rounds wait while the sum
+ * is too large.
  */
 public final class CommitMemory {
     private final Executor loop;

@@ -5,6 +5,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.connection.Branch;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.ClientState;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
@@ -140,8 +141,29 @@ final class Dispatcher {
 
     private void run(Client client, Run request, @Nullable Key readyKey) {
         updateExpiry(); // an earlier command of the round may have begun or ended a pause
+        Branch branch = client.branch();
+        long replyBytesMax = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
+        Attempt attempt = attempt(client, null, request, readyKey, replyBytesMax);
+        if (attempt.isPostponed()) {
+            Objects.requireNonNull(branch).postpone(attempt.execution().repetition());
+        } else {
+            conclude(attempt);
+        }
+    }
+
+    /**
+     * Runs a request's handler.
+     *
+     * @param copy on a shard thread, what stands in for the client's session; otherwise null
+     * @param replyBytesMax a larger reply postpones the request
+     */
+    Attempt attempt(
+            Client client,
+            @Nullable ClientSession copy,
+            Run request,
+            @Nullable Key readyKey,
+            long replyBytesMax) {
         ReplyBuffer reply = outbox.replies();
-        int from = outbox.begin(client);
         long accesses = keyspace.overlay().accesses();
         long hits = keyspace.hits();
         long misses = keyspace.misses();
@@ -149,7 +171,8 @@ final class Dispatcher {
         long seed = retry == null ? seeds.nextLong() : retry.seed();
         // A command that resumes must run before any other, which could take its element.
         boolean mayPark = readyKey == null && Parking.mayPark(request);
-        var execution = new Execution(lane, savepoints, client, request, seed, mayPark);
+        var execution = new Execution(lane, savepoints, client, copy, request, seed, mayPark);
+        int from = reply.begin(execution.session().isResp3());
         var call =
                 new Call(
                         request.command(),
@@ -158,39 +181,59 @@ final class Dispatcher {
                         keyspace,
                         reply,
                         readyKey);
-        Wait wait = null;
-        boolean wrote = false;
         long startNanos = timer.nanos();
-        Branch branch = client.branch();
+        CacheMiss miss = null;
+        String error = null;
+        boolean isPostponed = false;
         try {
-            CacheMiss miss =
-                    branch == null
-                            ? savepoints.invoke(execution, call)
-                            : savepoints.invoke(execution, call, branch.nextReplyBytesMax());
-            if (miss != null) {
-                parking.park(lane, execution, miss, timer.restart() - startNanos);
-                return;
-            }
-            wait = call.requestedWait();
-            wrote = execution.hasWritten();
+            miss = savepoints.invoke(execution, call, replyBytesMax);
         } catch (CommandException e) {
-            outbox.replaceWithError(from, e.reply());
+            error = e.reply();
+            reply.truncate(from);
+            reply.error(error);
         } catch (Postponed _) {
-            timer.restart();
-            Objects.requireNonNull(branch).postpone(execution.repetition());
+            isPostponed = true;
+        }
+        long endNanos = miss != null || isPostponed ? timer.restart() : timer.nanos();
+        return new Attempt(
+                execution,
+                from,
+                reply.position(),
+                error,
+                miss,
+                isPostponed,
+                error == null ? call.requestedWait() : null,
+                keyspace.overlay().accesses() != accesses,
+                keyspace.hits() - hits,
+                keyspace.misses() - misses,
+                endNanos - startNanos);
+    }
+
+    /** Queues an attempt's reply or begins its wait, and handles the keyspace's events. */
+    void conclude(Attempt attempt) {
+        Execution execution = attempt.execution();
+        if (attempt.miss() != null) {
+            parking.park(lane, execution, attempt.miss(), attempt.nanos());
             return;
         }
+        if (attempt.error() != null) {
+            statistics.addError(attempt.error());
+        }
+        Client client = execution.client();
+        Run request = execution.request();
+        ReplyBuffer reply = outbox.replies();
+        int from = attempt.from();
+        Wait wait = attempt.awaited();
+        boolean wrote = attempt.error() == null && execution.hasWritten();
         roundHasWrites |= wrote;
-        statistics.add(Counter.KEYSPACE_HITS, keyspace.hits() - hits);
-        statistics.add(Counter.KEYSPACE_MISSES, keyspace.misses() - misses);
+        statistics.add(Counter.KEYSPACE_HITS, attempt.hits());
+        statistics.add(Counter.KEYSPACE_MISSES, attempt.misses());
         Dependence onLeader = dependenceOnLeader(request, wrote);
         if (onLeader != null) {
             client.session().markUsedLeader();
         }
         Dependence dependence =
-                onLeader == null && keyspace.overlay().accesses() != accesses
-                        ? Dependence.PENDING_WRITES
-                        : onLeader;
+                onLeader == null && attempt.usedPending() ? Dependence.PENDING_WRITES : onLeader;
         // A reply is right even if an expired key is not deleted, but that key's event is not.
         outbox.setDependence(roundHasWrites ? dependence : onLeader);
         CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
@@ -205,7 +248,7 @@ final class Dispatcher {
             outbox.endPart(client, gather, from);
             client.input().hold(new Pending(request.withoutRetry(), null));
         } else {
-            outbox.end(client, request.command(), from);
+            outbox.end(client, request.command(), from, attempt.to());
             if (wrote) {
                 execution.trackReceipt();
             }

@@ -209,14 +209,14 @@ final class Evictor {
         boolean isStarved = isStarved();
         long countedBytes = addedBytes;
         var result = new CompletableFuture<SpaceSurvey>();
+        Runnable end = () -> endSurvey(result, countedBytes);
         var _ =
                 result.completeAsync(
                         () -> SpaceSurvey.take(store, own, search, isStarved),
                         task ->
                                 loaders.add(
                                         new Loaders.Load(
-                                                List.of(task),
-                                                () -> endSurvey(result, countedBytes))));
+                                                List.of(task), () -> lane.whenOnLoop(end))));
         isSurveying = true;
         isChanged = false;
     }

@@ -5,6 +5,7 @@ import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
@@ -15,6 +16,7 @@ import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,8 @@ public final class Execution implements ClientCaller {
     private final Lane lane;
     private final Savepoints savepoints;
     private final Client client;
+    private final ClientSession session;
+    private final boolean isOffloaded;
     private final Run request;
     private final long seed;
 
@@ -52,11 +56,15 @@ public final class Execution implements ClientCaller {
     /** The innermost command that has missed the cache, if the request is to park. */
     private @Nullable Step missed;
 
-    /** The seed is that of all random choices of the request. */
+    /**
+     * The seed is that of all random choices of the request. For the copy, see {@link
+     * Dispatcher#attempt}.
+     */
     Execution(
             Lane lane,
             Savepoints savepoints,
             Client client,
+            @Nullable ClientSession copy,
             Run request,
             long seed,
             boolean mayPark) {
@@ -66,6 +74,8 @@ public final class Execution implements ClientCaller {
         this.savepoints = savepoints;
         this.client = client;
         this.request = request;
+        session = copy == null ? client.session() : copy;
+        isOffloaded = copy != null;
     }
 
     public static Execution of(Call call) {
@@ -75,6 +85,25 @@ public final class Execution implements ClientCaller {
     @Override
     public Client client() {
         return client;
+    }
+
+    @Override
+    public ClientSession session() {
+        return session;
+    }
+
+    /**
+     * Returns whether it runs on a shard thread, which must not use the node or change the client.
+     */
+    public boolean isOffloaded() {
+        return isOffloaded;
+    }
+
+    /** Throws {@link Postponed} on a shard thread, so that the request runs on the event loop. */
+    public void requireLoop() {
+        if (isOffloaded) {
+            throw new Postponed();
+        }
     }
 
     @Override
@@ -227,7 +256,7 @@ public final class Execution implements ClientCaller {
                     new Step(
                             call.command(),
                             call.request(),
-                            client.session().user(),
+                            session.user(),
                             database(),
                             nextScanSlot(),
                             isInScript(),

@@ -12,6 +12,7 @@ import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Pause;
 import dev.logkv.server.node.Tracking;
@@ -22,6 +23,7 @@ import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +60,8 @@ public final class Lane implements Owner {
     private final Pause pause;
     private final CommitMemory memory;
     private final Loaders loaders;
+    private final ShardThreads threads;
+    private final Monitors monitors;
     private final Parking parking;
     private final @Nullable Cluster cluster;
     private final Backend backend;
@@ -76,6 +80,7 @@ public final class Lane implements Owner {
     private final RoundTimer roundTimer;
     private final Dispatcher dispatcher;
     private final Turns turns;
+    private final Offload offload;
     private final ExpirySweep sweep;
     private final long roundBytesMax;
     private final LongSupplier writeDelay = this::writeDelayMillis;
@@ -94,6 +99,11 @@ public final class Lane implements Owner {
     /** Whether a round has run, and its replies have not been sent. */
     private boolean committing;
 
+    /** Whether a shard thread has the keyspace, the dispatcher and the reply buffer. */
+    private boolean isOffloaded;
+
+    private final ArrayDeque<Runnable> afterOffload = new ArrayDeque<>();
+
     private boolean sweepDue;
     private boolean lastRoundSwept;
     private boolean roundHasEffects;
@@ -110,10 +120,12 @@ public final class Lane implements Owner {
             Backend backend,
             CommitMemory memory,
             Parking parking,
+            ShardThreads threads,
             @Nullable Lane home,
             Consumer<Lane> onIdle) {
         this.backend = backend;
         this.memory = memory;
+        this.threads = threads;
         this.home = home == null ? this : home;
         this.onIdle = onIdle;
         loop = node.loop();
@@ -123,6 +135,7 @@ public final class Lane implements Owner {
         clients = node.clients();
         tracking = node.tracking();
         pause = node.pause();
+        monitors = node.monitors();
         this.parking = parking;
         loaders = parking.loaders();
 
@@ -168,6 +181,7 @@ public final class Lane implements Owner {
                         parking,
                         statistics,
                         failures);
+        var tally = new Tally(statistics, node.slowLog(), monitors);
         var savepoints =
                 new Savepoints(
                         keyspace,
@@ -178,17 +192,19 @@ public final class Lane implements Owner {
                         node.acl(),
                         tracking,
                         timer,
-                        new Tally(statistics, node.slowLog(), node.monitors()),
+                        tally,
                         parking,
                         statistics,
                         failures);
         dispatcher =
                 new Dispatcher(
                         this, savepoints, events, node.acl(), pause, parking, timer, statistics);
+        offload = new Offload(this, dispatcher, tally, timer, clients, failures, roundBytesMax);
         turns =
                 new Turns(
                         this,
                         dispatcher,
+                        offload,
                         clients,
                         failures,
                         timer,
@@ -301,6 +317,15 @@ public final class Lane implements Owner {
         }
     }
 
+    /** Runs an action that uses the lane's state outside a round: now, or after its offload. */
+    public void whenOnLoop(Runnable action) {
+        if (isOffloaded) {
+            afterOffload.add(action);
+        } else {
+            action.run();
+        }
+    }
+
     /** Stops reading the store. The backend must be a follower from now on. */
     public void detach() {
         keyspace.overlay().detach();
@@ -311,6 +336,21 @@ public final class Lane implements Owner {
     /** Runs no further requests. The current round still commits and replies. */
     public void stop() {
         turns.stop();
+    }
+
+    boolean isOffloaded() {
+        return isOffloaded;
+    }
+
+    /**
+     * A store with all keys has no other to run beside. Monitors expect one order of execution. A
+     * stall's timer asks the committer for room, as a shard thread would.
+     */
+    boolean mayOffload() {
+        return keyspace.isPartial()
+                && threads.isEnabled()
+                && monitors.isEmpty()
+                && !pause.isActive();
     }
 
     Keyspace keyspace() {
@@ -368,7 +408,36 @@ public final class Lane implements Owner {
         } catch (RuntimeException | Error e) {
             failures.ofCommand(e);
         } finally {
-            commitRound(); // also if the heap is too full to log the failure
+            // Also if the heap is too full to log the failure.
+            if (offload.isEmpty()) {
+                commitRound();
+            } else {
+                beginOffload();
+            }
+        }
+    }
+
+    private void beginOffload() {
+        isOffloaded = true;
+        memory.hold(clients.limits().shareBytes());
+        offload.begin();
+        threads.run(() -> CacheOnly.run(offload::run), this::endOffload);
+    }
+
+    private void endOffload() {
+        isOffloaded = false;
+        try {
+            memory.release(clients.limits().shareBytes());
+            CacheOnly.run(turns::resumeAfterOffload);
+            loaders.flush();
+        } catch (RuntimeException | Error e) {
+            clients.all().forEach(clients::kill); // some client has lost a reply or its turn
+            failures.ofCommand(e);
+        } finally {
+            commitRound();
+            while (!afterOffload.isEmpty()) {
+                afterOffload.remove().run();
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -235,9 +236,14 @@ final class Loaders {
     }
 
     private void notifyLoop() {
+        post(loop, endLoads);
+    }
+
+    /** Passes a task to the event loop, also if the heap is exhausted for a while. */
+    static void post(Executor loop, Runnable task) {
         while (true) {
             try {
-                loop.execute(endLoads);
+                loop.execute(task);
                 return;
             } catch (RejectedExecutionException _) {
                 return; // the server has stopped, so no client waits any more

@@ -52,7 +52,7 @@ final class Prefetch {
     void addKeys(int keysDatabase, List<byte[]> names) {
         for (int i = 0; i < names.size() && reads.size() < readsMax; i++) {
             Lane lane = laneOfKey.apply(names.get(i));
-            if (lane != null) {
+            if (lane != null && !lane.isOffloaded()) {
                 reads.add(lane.rehearsals().lookUp(keysDatabase, names.get(i)));
             }
         }
@@ -119,7 +119,7 @@ final class Prefetch {
 
     private void addRehearsal(byte[] routedBy, Step step) {
         Lane lane = laneOfKey.apply(routedBy);
-        if (lane != null) {
+        if (lane != null && !lane.isOffloaded()) {
             reads.add(lane.rehearsals().ahead(step));
         }
     }

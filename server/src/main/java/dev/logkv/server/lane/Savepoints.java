@@ -6,6 +6,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Scope;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
@@ -125,7 +126,10 @@ final class Savepoints {
         }
         CacheMiss miss = null;
         try {
-            acl.authorize(execution.client(), command, request, origin, recorder);
+            if (!execution.isOffloaded() || !mayOffload(execution.session(), command, request)) {
+                execution.requireLoop();
+                acl.authorize(execution.client(), command, request, origin, recorder);
+            }
             miss = invoke(execution, new Call(command, request, execution, keyspace, reply, null));
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
@@ -139,6 +143,7 @@ final class Savepoints {
             throw miss;
         }
         if (!execution.mayPark() || tally.isFull()) {
+            execution.requireLoop();
             forbidParking(execution);
         }
     }
@@ -190,10 +195,12 @@ final class Savepoints {
         }
         keyspace.seedRandom(seed);
         keyspace.countLookups(command.has(Flag.READONLY));
-        keyspace.markUses(evictor != null && !execution.client().session().isNoTouch());
+        keyspace.markUses(evictor != null && !execution.session().isNoTouch());
         try {
             command.run(call);
-            tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
+            if (execution.session().tracker() != null) {
+                tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
+            }
             if (overlay.writes() != writes) {
                 afterWrites(execution, command, overlay);
             }
@@ -211,9 +218,9 @@ final class Savepoints {
                 if (e instanceof CacheMiss miss) {
                     return miss;
                 }
-                if (e instanceof Postponed) {
+                if (e instanceof Postponed || execution.isOffloaded()) {
                     tally.discard();
-                    throw e;
+                    throw new Postponed();
                 }
                 forbidParking(execution);
                 CacheOnly.suspend(() -> attempt(execution, call, seed, true));
@@ -226,6 +233,12 @@ final class Savepoints {
         keyspace.countLookups(false);
         count(execution, call, startNanos);
         return null;
+    }
+
+    /** A denial must be logged, which only the event loop can do. */
+    private static boolean mayOffload(ClientSession session, Command command, byte[][] request) {
+        return (command.usesOnlyItsCall() || command.isShardLocal() || command.has(Flag.STATELESS))
+                && session.permits(command, request);
     }
 
     private boolean shouldSpill(Command command) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records commands in the statistics and the slow log, and shows them to monitors. It holds the
  * records of nested commands back while their request may still park, because the retry runs them
- * again.
+ * again. During an {@link Offload} it holds all records back, for the event loop.
  */
 final class Tally {
     // A request that exceeds either limit no longer parks, which bounds the memory.
@@ -36,10 +36,28 @@ final class Tally {
 
     private final List<Runnable> others = new ArrayList<>();
 
+    private boolean isOffloaded;
+
+    // How many of the held records are those of an offload's finished requests.
+    private int keptCalls;
+    private int keptOthers;
+
     Tally(Statistics statistics, SlowLog slowLog, Monitors monitors) {
         this.statistics = statistics;
         this.slowLog = slowLog;
         this.monitors = monitors;
+    }
+
+    void beginOffload() {
+        isOffloaded = true;
+    }
+
+    void endOffload() {
+        discard();
+        isOffloaded = false;
+        keptCalls = 0;
+        keptOthers = 0;
+        release();
     }
 
     /** Starts an execution. Monitors see a script before its commands, and all else afterwards. */
@@ -51,6 +69,10 @@ final class Tally {
 
     /** Records an execution now. A command that resumes after a wait has been counted already. */
     void record(Call call, long elapsedNanos) {
+        if (isOffloaded) {
+            keep(call, elapsedNanos);
+            return;
+        }
         release();
         count(call.command(), call.isResumed() ? 0 : 1, elapsedNanos);
         if (slowLog.isSlow(call, elapsedNanos)) {
@@ -60,14 +82,7 @@ final class Tally {
             monitors.prepare(call).run();
         }
         if (statistics.spikes().isSpike(elapsedNanos)) {
-            statistics
-                    .spikes()
-                    .record(
-                            call.command().has(Flag.FAST)
-                                    ? LatencySpikes.Event.FAST_COMMAND
-                                    : LatencySpikes.Event.COMMAND,
-                            call.now(),
-                            elapsedNanos);
+            prepareSpike(call, elapsedNanos).run();
         }
     }
 
@@ -98,6 +113,7 @@ final class Tally {
 
     /** Makes the records that are held back. */
     void release() {
+        assert !isOffloaded;
         if (calls == 0 && others.isEmpty()) {
             return;
         }
@@ -112,12 +128,31 @@ final class Tally {
     }
 
     void discard() {
-        calls = 0;
-        others.clear();
+        calls = keptCalls;
+        others.subList(keptOthers, others.size()).clear();
+    }
+
+    private void keep(Call call, long elapsedNanos) {
+        hold(call, elapsedNanos);
+        if (statistics.spikes().isSpike(elapsedNanos)) {
+            others.add(prepareSpike(call, elapsedNanos));
+        }
+        keptCalls = calls;
+        keptOthers = others.size();
+    }
+
+    private Runnable prepareSpike(Call call, long elapsedNanos) {
+        LatencySpikes.Event event =
+                call.command().has(Flag.FAST)
+                        ? LatencySpikes.Event.FAST_COMMAND
+                        : LatencySpikes.Event.COMMAND;
+        long millis = call.now();
+        return () -> statistics.spikes().record(event, millis, elapsedNanos);
     }
 
     private boolean isShown(Call call, boolean atStart) {
-        return monitors.shows(call)
+        return !isOffloaded
+                && monitors.shows(call)
                 && call.command().has(Flag.RUNS_SCRIPT) == atStart
                 && Execution.of(call).isFirstPart();
     }

@@ -6,9 +6,11 @@ import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
+import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a round.
@@ -29,6 +31,7 @@ final class Turns {
     private final Outbox outbox;
     private final BlockedClients blocked;
     private final Dispatcher dispatcher;
+    private final Offload offload;
     private final Clients clients;
     private final Failures failures;
     private final CommandTimer timer;
@@ -42,12 +45,17 @@ final class Turns {
 
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
     private int roundCommands;
+    private int offloadCommands;
     private long roundStartNanos;
     private boolean isStopped;
+
+    /** Whether the round's offload is over. There is at most one, which bounds the hand-offs. */
+    private boolean hasOffloaded;
 
     Turns(
             Lane lane,
             Dispatcher dispatcher,
+            Offload offload,
             Clients clients,
             Failures failures,
             CommandTimer timer,
@@ -56,6 +64,7 @@ final class Turns {
             long roundBytesMax) {
         this.lane = lane;
         this.dispatcher = dispatcher;
+        this.offload = offload;
         this.clients = clients;
         this.failures = failures;
         this.timer = timer;
@@ -103,14 +112,61 @@ final class Turns {
     }
 
     /**
-     * Runs the requests of a round, and returns whether there were any.
+     * Runs the requests of a round, or adds them to its offload, and returns whether there were
+     * any.
      *
      * @param startNanos the {@link System#nanoTime} at which the round has started
      */
     boolean run(long startNanos) {
         roundStartNanos = startNanos;
         roundCommands = 0;
+        hasOffloaded = false;
         runPendingWork();
+        runReady();
+        return roundCommands + offloadCommands > 0;
+    }
+
+    /** Continues the round after its offload has run. */
+    void resumeAfterOffload() {
+        hasOffloaded = true;
+        timer.restart();
+        offloadCommands = 0;
+        List<Offload.Turn> ended = offload.end();
+        for (Offload.Turn turn : ended) {
+            int count = offload.conclude(turn);
+            roundCommands += count;
+            roundTimer.ranTurn(turn.queuedNanos, count);
+        }
+        boolean isUnfinished = false;
+        var interrupted = new ArrayDeque<Client>();
+        for (Offload.Turn turn : ended) {
+            Client client = turn.client;
+            clients.limitInput(client);
+            isUnfinished |= turn.isUnfinished();
+            if (client.isRunning() && client.input().hasPending()) {
+                client.endTurn();
+                client.beginQueueing(turn.queuedNanos);
+                interrupted.push(client);
+            } else {
+                if (client.isParked()) {
+                    client.keepQueuedTime(turn.queuedNanos);
+                }
+                endTurn(client, !client.input().isDrained());
+            }
+        }
+        interrupted.forEach(ready::addFirst); // they keep their places
+        runPendingWork();
+        if (isUnfinished) {
+            runReady();
+        }
+    }
+
+    /** Returns whether a round that has run some commands has time for another. */
+    static boolean hasTime(int commands, long elapsedNanos, long nanosMax) {
+        return elapsedNanos / (commands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1) < nanosMax;
+    }
+
+    private void runReady() {
         while (!isStopped && !ready.isEmpty() && hasRoom()) {
             Client client = ready.remove();
             if (client.state() instanceof Queued(long sinceNanos)) {
@@ -119,7 +175,6 @@ final class Turns {
                 client.unpin(); // it has ended
             }
         }
-        return roundCommands > 0;
     }
 
     /** Runs what must precede any further request. */
@@ -159,7 +214,7 @@ final class Turns {
         try {
             int count = 0;
             do {
-                mayHaveMore = runNext(client);
+                mayHaveMore = runNext(client, queuedNanos);
                 clients.limitInput(client);
                 runPendingWork();
             } while (mayHaveMore
@@ -173,7 +228,9 @@ final class Turns {
             }
             roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
         } finally {
-            endTurn(client, mayHaveMore);
+            if (!offload.endsWith(client)) {
+                endTurn(client, mayHaveMore);
+            }
         }
     }
 
@@ -193,10 +250,23 @@ final class Turns {
     }
 
     /** Runs a client's next request. Returns false if it has none for this lane now. */
-    private boolean runNext(Client client) {
+    private boolean runNext(Client client, long queuedNanos) {
         try {
             Request request = client.nextRequest(lane);
             if (request == null) {
+                return false;
+            }
+            if (!hasOffloaded && request instanceof Run run && offload.takes(client, run)) {
+                int part =
+                        (ROUND_COMMANDS_MAX - roundCommands - offloadCommands) / (ready.size() + 1);
+                offloadCommands +=
+                        Math.max(
+                                1,
+                                offload.add(
+                                        client,
+                                        queuedNanos,
+                                        run,
+                                        Math.max(TURN_COMMANDS_MAX, part)));
                 return false;
             }
             roundCommands++;
@@ -211,10 +281,8 @@ final class Turns {
     }
 
     private boolean hasRoom() {
-        return roundCommands < ROUND_COMMANDS_MAX
-                && (timer.nanos() - roundStartNanos)
-                                / (roundCommands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1)
-                        < roundNanosMax
+        return roundCommands + offloadCommands < ROUND_COMMANDS_MAX
+                && hasTime(roundCommands, timer.nanos() - roundStartNanos, roundNanosMax)
                 && overlay.bytes() < roundBytesMax
                 && !overlay.isRoundFull()
                 && outbox.bytes() < roundBytesMax;

@@ -3,12 +3,12 @@
  * node of a cluster has one for each replica, and a <i>home</i> lane without data. A {@link
  * dev.logkv.server.lane.Backend} makes a lane standalone or replicated.
  *
- * <p><b>Threads.</b> All lanes run on the event loop, and only {@code Loaders} takes a lock. A lane
- * has its own keyspace, dispatcher, watches, blocked clients and outbox. What it shares with others
- * is in {@code node}, or in a few counters. It reaches another lane in three ways, which would
- * become messages if lanes had threads: it wakes a client or submits a job, it releases a client's
- * watches, and it appends an invalidation to the outbox that has the client's replies. A commit may
- * complete on any thread, and continues on the loop. Other lanes run their rounds meanwhile.
+ * <p><b>Threads.</b> Every round begins and ends on the event loop. A lane has its own keyspace,
+ * dispatcher, watches, blocked clients and outbox. What it shares with others is in {@code node},
+ * or in a few counters. It reaches another lane in three ways, all on the loop: it wakes a client
+ * or submits a job, it releases a client's watches, and it appends an invalidation to the outbox
+ * that has the client's replies. A commit may complete on any thread, and continues on the loop.
+ * Other lanes run their rounds meanwhile.
  *
  * <p><b>A round</b> has three steps, and the next round starts only after the third.
  *
@@ -24,6 +24,21 @@
  * Rounds do not overlap, because the next one would read writes whose commit can still fail. A
  * command that writes more than fits into a commit after a full round <i>spills</i> to the store,
  * and {@code UndoLog} keeps it atomic.
+ *
+ * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
+ * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code
+ * Offload}. That thread then owns the lane's keyspace and reply buffer, and the loop serves other
+ * lanes. The thread has copies of the sessions, and changes nothing of a client or the node: the
+ * loop handles the replies, events and statistics afterwards, in order. Every other use of the
+ * lane's data is part of a round, or waits in {@link dev.logkv.server.lane.Lane#whenOnLoop}. To the
+ * rest of the node, an offload thus looks like a round that has run when it was admitted, and
+ * commits slowly. Two cases end it early, and the round continues on the loop:
+ *
+ * <ul>
+ *   <li>a command has changed a key for which a client is blocked, and that client comes next;
+ *   <li>a request needs the node, or more than a thread's share of the memory. It is undone like
+ *       one that parks ({@link dev.logkv.server.spi.Postponed}).
+ * </ul>
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a
@@ -64,8 +79,8 @@
  * rehearsal costs only time, and Raft sees nothing of this. An undone attempt must leave no trace:
  * {@code EXEC} restores its transaction and watches, and {@code Tally} holds the statistics of
  * nested commands back. All attempts share a random seed, or {@code SPOP} would favor cached
- * members. Scripts are not rehearsed, because there is one interpreter; the command that has missed
- * is, so a script parks once for each read that its declared keys do not cover.
+ * members. Scripts are not rehearsed, because loaders have no interpreter; the command that has
+ * missed is, so a script parks once for each read that its declared keys do not cover.
  *
  * <p>What cannot park reads <i>inline</i>, on the event loop, and is counted for {@code INFO}:
  *

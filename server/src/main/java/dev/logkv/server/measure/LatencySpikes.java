@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The history of {@code LATENCY}: events that took at least a threshold. Confined to the event
- * loop.
+ * loop, except for {@link #isSpike}.
  */
 public final class LatencySpikes {
     /** What can take long. */
@@ -30,7 +30,7 @@ public final class LatencySpikes {
 
     private final Map<Event, List<Sample>> samples = new EnumMap<>(Event.class);
     private final Map<Event, Long> longestMillis = new EnumMap<>(Event.class);
-    private long thresholdMillis;
+    private volatile long thresholdMillis;
 
     /** Returns the time from which an event is recorded; if 0, none is. */
     public long thresholdMillis() {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Translates failures of the store and of the server into error replies, and logs them. */
+/**
+ * Translates failures of the store and of the server into error replies, and logs them.
+ * Thread-safe.
+ */
 public final class Failures {
     private static final System.Logger LOG = System.getLogger(Failures.class.getName());
 
@@ -88,7 +91,7 @@ public final class Failures {
     }
 
     /** Returns whether a failure is to be logged now, and if so, records that. */
-    private boolean isDue(Throwable failure) {
+    private synchronized boolean isDue(Throwable failure) {
         long now = System.nanoTime();
         Long last = loggedNanos.get(failure.getClass());
         boolean isDue = last == null || now - last >= LOG_INTERVAL_NANOS;

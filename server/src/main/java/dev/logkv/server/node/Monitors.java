@@ -48,6 +48,10 @@ public final class Monitors {
         }
     }
 
+    public boolean isEmpty() {
+        return monitors.isEmpty();
+    }
+
     /** Returns whether a command is to be shown. As in Redis, those for operators are not. */
     public boolean shows(Call call) {
         return !monitors.isEmpty() && !call.command().has(Flag.ADMIN) && !call.isResumed();

@@ -33,10 +33,10 @@ public final class PubSub {
     private final Subscriptions channels = new Subscriptions(true);
     private final Subscriptions patterns = new Subscriptions(true);
     private final Subscriptions shardChannels = new Subscriptions(true);
-    private NotificationClasses notifications = NotificationClasses.NONE;
+    private volatile NotificationClasses notifications = NotificationClasses.NONE;
 
     /** The topology from whose settings the classes were taken. */
-    private @Nullable Topology topology;
+    private volatile @Nullable Topology topology;
 
     PubSub(@Nullable Cluster cluster, boolean isSentinel) {
         this.cluster = cluster;
@@ -62,19 +62,27 @@ public final class PubSub {
         return shardChannels;
     }
 
-    /** Returns the classes of keyspace notifications, which a cluster may have in its settings. */
+    /**
+     * Returns the classes of keyspace notifications, which a cluster may have in its settings. Any
+     * thread may call this.
+     */
     @SuppressWarnings("ReferenceEquality") // equals would compare all members and shards
     public NotificationClasses notifications() {
         if (cluster != null && cluster.topology() != topology) {
-            topology = cluster.topology();
-            String setting = topology.settings().get("notify-keyspace-events");
-            if (setting != null) {
-                notifications =
-                        Objects.requireNonNullElse(
-                                NotificationClasses.parse(setting), NotificationClasses.NONE);
-            }
+            adoptSetting(cluster);
         }
         return notifications;
+    }
+
+    private synchronized void adoptSetting(Cluster source) {
+        Topology latest = source.topology();
+        String setting = latest.settings().get("notify-keyspace-events");
+        if (setting != null) {
+            notifications =
+                    Objects.requireNonNullElse(
+                            NotificationClasses.parse(setting), NotificationClasses.NONE);
+        }
+        topology = latest;
     }
 
     public void setNotifications(NotificationClasses notifications) {

@@ -3,13 +3,17 @@ package dev.logkv.server.node;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 
-/** The most recent commands that took long, bounded in number and in bytes. */
+/**
+ * The most recent commands that took long, bounded in number and in bytes. Shard threads may call
+ * {@link #isSlow} and {@link #prepare}.
+ */
 public final class SlowLog {
 
     /** A slow command, with abbreviated arguments. */
@@ -35,7 +39,7 @@ public final class SlowLog {
 
     private final long bytesMax;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
-    private long thresholdMicros = 10_000;
+    private volatile long thresholdMicros = 10_000;
     private long lengthMax = 128;
     private long bytes;
     private long nextId;
@@ -87,7 +91,7 @@ public final class SlowLog {
         long epochSeconds = call.now() / 1000;
         byte[][] arguments = abbreviate(call);
         String address = client.transport().remoteAddress();
-        byte[] name = client.session().name();
+        byte[] name = ClientSession.of(call).name();
         return () -> add(new Entry(nextId++, epochSeconds, nanos / 1000, arguments, address, name));
     }
 

@@ -81,6 +81,24 @@ public final class Admission implements Intake {
         return null;
     }
 
+    @Override
+    public @Nullable Run admitEarly(Client client, Owner lane, Run first, byte[][] arguments) {
+        try {
+            Command command = commands.find(arguments);
+            CommandTable.checkArity(command, arguments);
+            checkAvailable(client, command);
+            if (router == null
+                    || !command.isShardLocal()
+                    || !client.session().permits(command, arguments)
+                    || (lane.isFollower() && !command.has(Flag.READONLY))) {
+                return null;
+            }
+            return router.routeLike(first, new Run(command, arguments, first.user()));
+        } catch (CommandException _) {
+            return null; // its admission will refuse it
+        }
+    }
+
     private @Nullable Pending admitNext(Client client, @Nullable Owner current)
             throws ProtocolException {
         ClientSession session = client.session();
@@ -146,6 +164,10 @@ public final class Admission implements Intake {
     private void check(Client client, Command command, byte[][] arguments) {
         CommandTable.checkArity(command, arguments);
         acl.authorize(client, command, arguments, Acl.Origin.REQUEST);
+        checkAvailable(client, command);
+    }
+
+    private void checkAvailable(Client client, Command command) {
         if (command.has(Flag.NETWORK_ONLY) && client.transport().isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }

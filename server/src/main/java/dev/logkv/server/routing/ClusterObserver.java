@@ -43,20 +43,12 @@ public final class ClusterObserver implements Cluster.Observer {
         onLoop(() -> lanes.attach(replica));
     }
 
-    /** Rounds read a store only on the event loop, and keep nothing of it open. */
+    /** Rounds keep nothing of a store open, so this waits at most for a shard thread. */
     @Override
     public CompletableFuture<@Nullable Void> detach(Replica replica) {
         var detached = new CompletableFuture<@Nullable Void>();
         stores.detach(replica);
-        Runnable task =
-                () -> {
-                    try {
-                        lanes.detach(replica);
-                    } finally {
-                        detached.complete(null);
-                    }
-                };
-        if (!onLoop(task)) {
+        if (!onLoop(() -> lanes.detach(replica, () -> detached.complete(null)))) {
             detached.complete(null);
         }
         return detached;

@@ -7,6 +7,7 @@ import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.CommitMemory;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.lane.Parking;
+import dev.logkv.server.lane.ShardThreads;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
@@ -36,6 +37,7 @@ public final class Lanes {
     private final Node node;
     private final CommitMemory memory;
     private final Parking parking;
+    private final ShardThreads threads;
     private final Lane home;
     private final @Nullable Leaders leaders;
     private final @Nullable Switchover switchover;
@@ -68,7 +70,8 @@ public final class Lanes {
                         node.limits().commandBytesMax(),
                         cluster != null || homeBackend.committer().syncs(),
                         this::ofKey);
-        home = new Lane(node, homeBackend, memory, parking, null, this::becameIdle);
+        threads = new ShardThreads(node.loop(), node.limits());
+        home = new Lane(node, homeBackend, memory, parking, threads, null, this::becameIdle);
         home.checkLayout();
         all.add(home);
         String sentinelName = node.sentinelName();
@@ -114,8 +117,9 @@ public final class Lanes {
         return stopped;
     }
 
-    /** Waits for the disk reads in flight. Call it after the event loop has ended. */
+    /** Waits for the shard threads and the disk reads. Call it after the event loop has ended. */
     public void close() {
+        threads.close();
         parking.close();
     }
 
@@ -159,7 +163,7 @@ public final class Lanes {
 
     void attach(Replica replica) {
         var backend = new ReplicaBackend(replica, Objects.requireNonNull(leaders), node.failures());
-        var lane = new Lane(node, backend, memory, parking, home, this::becameIdle);
+        var lane = new Lane(node, backend, memory, parking, threads, home, this::becameIdle);
         if (stopping) {
             lane.stop();
         }
@@ -169,14 +173,24 @@ public final class Lanes {
     }
 
     /** Stops reading a replica's store. Its lane's remaining requests are routed again. */
-    void detach(Replica replica) {
+    void detach(Replica replica, Runnable afterwards) {
         Shard shard = shards.get(replica.shard());
-        if (shard != null && shard.backend().committer().equals(replica)) {
-            shards.remove(replica.shard());
-            detached.add(shard.lane());
-            shard.backend().detach();
-            shard.lane().detach();
+        if (shard == null || !shard.backend().committer().equals(replica)) {
+            afterwards.run();
+            return;
         }
+        shards.remove(replica.shard());
+        shard.lane()
+                .whenOnLoop(
+                        () -> {
+                            try {
+                                detached.add(shard.lane());
+                                shard.backend().detach();
+                                shard.lane().detach();
+                            } finally {
+                                afterwards.run();
+                            }
+                        });
     }
 
     /** Lets each lane find out whether it leads, and routes the waiting requests again. */

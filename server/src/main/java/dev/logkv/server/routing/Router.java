@@ -74,6 +74,16 @@ final class Router {
                 : routeToSlot(client, at(topology, request, slot, 0), current);
     }
 
+    /** Returns a request with its slot if that is in the shard of another; otherwise null. */
+    @Nullable Run routeLike(Run other, Run request) {
+        int slot =
+                RequestSlots.of(
+                        request.command(), request.arguments(), cluster.topology().shards().size());
+        return slot != Slots.NONE && other.shard().contains(slot)
+                ? request.at(slot, other.shard(), 0)
+                : null;
+    }
+
     /**
      * See {@link Stretch#fanOut}. A stop in a fanout would drop the replies after the first gap.
      */

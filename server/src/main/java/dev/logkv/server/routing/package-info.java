@@ -10,7 +10,7 @@
  * client's next request is admitted, after the previous one has run, because that one may change
  * the user, the database or the transaction. For a pipeline, this happens during the client's turn.
  * The exception is a {@code Stretch} of requests that change none of these, which fans out to its
- * shards.
+ * shards. Such requests are also admitted early for a shard thread.
  *
  * <p><b>Three things can change while an admitted request waits for its round,</b> and each repeats
  * its own step. A reload of the users repeats the checks. A pause that has begun holds the request.

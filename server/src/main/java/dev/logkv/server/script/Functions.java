@@ -34,8 +34,8 @@ public final class Functions {
     /** By the names of the libraries. The interpreter's memory limit bounds it. */
     private final Map<String, Compiled> cache = new HashMap<>();
 
-    public Functions(Interpreter interpreter, Scripts scripts) {
-        this.interpreter = interpreter;
+    public Functions(Scripts scripts) {
+        interpreter = scripts.interpreter();
         this.scripts = scripts;
     }
 

@@ -1,6 +1,5 @@
 package dev.logkv.server.script;
 
-import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
@@ -92,11 +91,13 @@ final class ScriptInvocation implements Interpreter.Invocation {
                     Command command =
                             rules.find(
                                     request, "ERR Invalid command passed to redis.acl_check_cmd()");
-                    User user = execution.client().session().user();
-                    replies.integer(
-                            user != null
-                                    && user.check(command, request, execution.database()) == null);
+                    replies.integer(execution.session().permits(command, request));
                 });
+    }
+
+    /** Releases the memory of the last reply. */
+    void end() {
+        replies.clear();
     }
 
     /** A function without keys was given any shard, whose keys it must not come to rely on. */

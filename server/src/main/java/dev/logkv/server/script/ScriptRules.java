@@ -29,6 +29,10 @@ public final class ScriptRules {
         this.cluster = cluster;
     }
 
+    boolean isClustered() {
+        return cluster != null;
+    }
+
     /**
      * Looks a command up, and checks its arity.
      *

@@ -3,6 +3,8 @@ package dev.logkv.server.script;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
@@ -21,12 +23,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The node's compiled scripts, by SHA-1. Those from {@code SCRIPT LOAD} stay until they are
  * flushed. Those that only {@code EVAL} has brought are evicted, least recently used first, so that
  * a client that generates its scripts cannot exhaust the memory.
+ *
+ * <p>Shard threads look scripts up, under this object's lock, and run them in the {@link
+ * InterpreterPool}. Only the event loop adds or removes one.
  */
 public final class Scripts {
     private static final int EVICTABLE_MAX = 1000;
@@ -34,14 +40,19 @@ public final class Scripts {
     /** The estimated memory of a compiled script, besides that for the length of its source. */
     private static final int SCRIPT_BYTES = 1024;
 
-    private record Compiled(Interpreter.Script script, ScriptHeader header, long bytes) {}
+    /** The code is kept only if shard threads may run the script. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Compiled(
+            Interpreter.Script script, byte @Nullable [] code, ScriptHeader header, long bytes) {}
 
     private final Interpreter interpreter;
+    private final InterpreterPool pool;
     private final ScriptRules rules;
     private final PubSub pubSub;
     private final Statistics statistics;
     private final Failures failures;
     private final long bytesMax;
+    private final long keptCodeBytesMax;
     private final Map<String, Compiled> loaded = new HashMap<>();
     private final SequencedMap<String, Compiled> evictable = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -51,26 +62,45 @@ public final class Scripts {
     private long loadedBytes;
     private long evictableBytes;
 
-    /** The limit applies to the loaded scripts, to the others, and to a nested reply. */
+    /**
+     * The limit of a command applies to the loaded scripts, to the others, and to a nested reply.
+     */
     public Scripts(
-            Interpreter interpreter,
+            Supplier<Interpreter> factory,
             ScriptRules rules,
             PubSub pubSub,
             Statistics statistics,
             Failures failures,
-            int bytesMax) {
-        this.interpreter = interpreter;
+            Limits limits) {
         this.rules = rules;
         this.pubSub = pubSub;
         this.statistics = statistics;
         this.failures = failures;
-        this.bytesMax = bytesMax;
-        replies = new ReplyBuffer(bytesMax, 64 << 10);
+        bytesMax = limits.commandBytesMax();
+        keptCodeBytesMax =
+                rules.isClustered() && limits.shardThreads() > 0 ? limits.shareBytes() : 0;
+        replies = new ReplyBuffer(limits.commandBytesMax(), 64 << 10);
+        pool = new InterpreterPool(factory, limits);
+        interpreter = factory.get();
+    }
+
+    /** Closes the interpreters, after the server's threads have ended. */
+    public void close() {
+        pool.close();
+        interpreter.close();
     }
 
     /** Compiles a script unless it is known, and returns its SHA-1. It may be evicted later. */
-    public String add(byte[] source) {
+    public String add(Call call, byte[] source) {
         String sha = sha1(source);
+        if (!has(sha)) {
+            Execution.of(call).requireLoop();
+            add(sha, source);
+        }
+        return sha;
+    }
+
+    private synchronized void add(String sha, byte[] source) {
         if (find(sha) == null) {
             Compiled compiled = compile(sha, source);
             while (!evictable.isEmpty()
@@ -83,12 +113,12 @@ public final class Scripts {
             evictable.put(sha, compiled);
             evictableBytes += compiled.bytes();
         }
-        return sha;
     }
 
     /** Like {@link #add}, but the script stays until the next {@link #flush}. */
-    public String load(byte[] source) {
-        String sha = add(source);
+    public synchronized String load(byte[] source) {
+        String sha = sha1(source);
+        add(sha, source);
         Compiled compiled = evictable.get(sha);
         if (compiled != null) {
             if (loadedBytes + compiled.bytes() > bytesMax) {
@@ -107,11 +137,12 @@ public final class Scripts {
     }
 
     /** Returns whether a script is known, by its SHA-1 in lower case. */
-    public boolean has(String sha) {
+    public synchronized boolean has(String sha) {
         return loaded.containsKey(sha) || evictable.containsKey(sha);
     }
 
-    public void flush() {
+    public synchronized void flush() {
+        pool.flush();
         for (Map<String, Compiled> scripts : List.of(loaded, evictable)) {
             scripts.values().forEach(compiled -> compiled.script().close());
             scripts.clear();
@@ -120,13 +151,13 @@ public final class Scripts {
         evictableBytes = 0;
     }
 
-    public int count() {
+    public synchronized int count() {
         return loaded.size() + evictable.size();
     }
 
     /** Returns the native memory of scripts. */
     public long usedBytes() {
-        return interpreter.usedBytes();
+        return interpreter.usedBytes() + pool.usedBytes();
     }
 
     /** Returns the native memory of functions. */
@@ -141,9 +172,24 @@ public final class Scripts {
     public void run(Call call, String sha, List<byte[]> keys, List<byte[]> arguments) {
         Compiled compiled = find(sha);
         if (compiled == null) {
+            Execution.of(call).requireLoop(); // an EVAL may have lost its script just now
+
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
-        run(call, sha, compiled.script(), compiled.header().check(call), keys, arguments);
+        boolean readOnly = compiled.header().check(call);
+        byte[] code = compiled.code();
+        if (code == null || !Execution.of(call).isOffloaded()) {
+            run(call, sha, compiled.script(), readOnly, keys, arguments);
+            return;
+        }
+        try (InterpreterPool.Loan loan = pool.borrow()) {
+            run(
+                    call,
+                    sha,
+                    loan.script(sha, code, compiled.bytes()),
+                    new ScriptInvocation(
+                            rules, pubSub, call, keys, arguments, readOnly, loan.replies()));
+        }
     }
 
     /** Runs a script or a function, in the same way. */
@@ -154,10 +200,18 @@ public final class Scripts {
             boolean readOnly,
             List<byte[]> keys,
             List<byte[]> arguments) {
-        var invocation =
-                new ScriptInvocation(rules, pubSub, call, keys, arguments, readOnly, replies);
+        Execution.of(call).requireLoop();
+        run(
+                call,
+                name,
+                script,
+                new ScriptInvocation(rules, pubSub, call, keys, arguments, readOnly, replies));
+    }
+
+    private void run(
+            Call call, String name, Interpreter.Script script, ScriptInvocation invocation) {
         Client client = Client.of(call);
-        Runnable restoreSession = client.session().save();
+        Runnable restoreSession = ClientSession.of(call).save();
         try {
             writeReply(call, script.run(invocation));
         } catch (ScriptException e) {
@@ -165,8 +219,13 @@ public final class Scripts {
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
             restoreSession.run(); // a script's SELECT does not outlast it
-            replies.clear();
+            invocation.end();
         }
+    }
+
+    /** Returns the event loop's interpreter. */
+    Interpreter interpreter() {
+        return interpreter;
     }
 
     private void writeReply(Call call, byte[] reply) {
@@ -183,16 +242,18 @@ public final class Scripts {
         }
     }
 
-    private @Nullable Compiled find(String sha) {
+    private synchronized @Nullable Compiled find(String sha) {
         Compiled compiled = loaded.get(sha);
         return compiled != null ? compiled : evictable.get(sha);
     }
 
     private Compiled compile(String sha, byte[] source) {
         ScriptHeader header = ScriptHeader.of(source);
+        byte[] code = header.code(source);
         try {
             return new Compiled(
-                    interpreter.compile(sha, header.code(source)),
+                    interpreter.compile(sha, code),
+                    code.length < keptCodeBytesMax ? code : null,
                     header,
                     (long) source.length + SCRIPT_BYTES);
         } catch (ScriptException e) {

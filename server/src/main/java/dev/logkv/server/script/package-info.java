@@ -1,7 +1,8 @@
 /**
  * Scripts and functions: the stored libraries, the caches of compiled code, and the commands that a
- * running script calls. It is confined to the event loop. The interpreter itself is behind {@link
- * dev.logkv.server.spi.Interpreter}.
+ * running script calls. Functions run on the event loop, because all shards share their variables.
+ * Scripts also run on shard threads, in the interpreters of a pool. The interpreter itself is
+ * behind {@link dev.logkv.server.spi.Interpreter}.
  *
  * <p>Each {@code redis.call} is a command nested in the script's own, with its own savepoint and
  * permission check. A script's writes are therefore ordinary effects of one round. They commit

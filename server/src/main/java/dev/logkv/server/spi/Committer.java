@@ -3,7 +3,10 @@ package dev.logkv.server.spi;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The server's only write path. All methods are called on the event loop. */
+/**
+ * The server's only write path. Calls never overlap. They come from the event loop, except that a
+ * shard thread may call {@link #hasRoomFor}.
+ */
 public interface Committer {
 
     /** Returns the limit for {@link Effects#bytes}. */

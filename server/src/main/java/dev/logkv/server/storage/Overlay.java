@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Snapshot;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -57,6 +58,7 @@ public final class Overlay {
     private long retainedBytes;
     private long accesses;
     private long readsLeft = Long.MAX_VALUE;
+    private long allowedBytes = Long.MAX_VALUE;
     private boolean grows;
     private boolean sawExpiry;
     private long commitBytesMax;
@@ -109,6 +111,11 @@ public final class Overlay {
     /** Sets what a commit takes of the writes of an outermost savepoint. */
     public void limitCommits(long bytesMax) {
         commitBytesMax = bytesMax;
+    }
+
+    /** Makes a command throw {@link Postponed} if its writes or its memory exceed a size. */
+    public void postponeAbove(long size) {
+        allowedBytes = size;
     }
 
     /** Fails all further use of some buckets in this round. */
@@ -397,6 +404,9 @@ public final class Overlay {
     }
 
     private void checkFits(long size, String subject) {
+        if (size > allowedBytes) {
+            throw new Postponed();
+        }
         if (size > commandBytesMax) {
             throw CommandException.tooLarge(subject, commandBytesMax);
         }

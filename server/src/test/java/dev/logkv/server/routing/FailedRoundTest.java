@@ -12,7 +12,6 @@ import dev.logkv.server.testing.TestServer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,7 +45,7 @@ class FailedRoundTest {
 
         commit.fail(true);
 
-        assertThat(read(client, 4)).containsExactly(MOVED_B, "+OK", "+QUEUED", UNKNOWN);
+        assertThat(client.read(4)).containsExactly(MOVED_B, "+OK", "+QUEUED", UNKNOWN);
     }
 
     @Test
@@ -104,7 +103,7 @@ class FailedRoundTest {
         RespClient client = node.send("BLPOP b 0", "PING");
         node.awaitWaiting(1);
         node.cluster().setLeader(0, OTHER);
-        assertThat(read(client, 2)).containsExactly(MOVED_B, "+PONG");
+        assertThat(client.read(2)).containsExactly(MOVED_B, "+PONG");
     }
 
     @Test
@@ -172,7 +171,7 @@ class FailedRoundTest {
 
         commit.succeed();
 
-        assertThat(read(node.client(), 2)).containsExactly("1", INVALIDATE_ALL);
+        assertThat(node.client().read(2)).containsExactly("1", INVALIDATE_ALL);
     }
 
     @Test
@@ -249,7 +248,7 @@ class FailedRoundTest {
         node.replica(0).holdNextCommit();
         RespClient client = node.send(commands);
         node.replica(0).awaitCommit().fail(isUndecided);
-        return read(client, commands.length);
+        return client.read(commands.length);
     }
 
     /** Returns the effects of a command on shard 0, which are not applied. */
@@ -260,9 +259,5 @@ class FailedRoundTest {
         commit.fail(true);
         assertThat(client.read()).isEqualTo(UNKNOWN);
         return commit.effects();
-    }
-
-    private static List<String> read(RespClient client, int count) {
-        return Stream.generate(client::read).limit(count).toList();
     }
 }

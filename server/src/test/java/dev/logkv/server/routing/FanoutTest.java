@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,7 +38,7 @@ class FanoutTest {
         for (int shard = 2; shard >= 0; shard--) {
             node.replica(shard).awaitCommit().succeed();
         }
-        assertThat(read(client, 7))
+        assertThat(client.read(7))
                 .containsExactly(":1", ":10", ":100", ":2", ":11", "100", "+PONG");
     }
 
@@ -50,7 +49,7 @@ class FanoutTest {
         assertThat(client.read()).isEqualTo(":1");
         node.replica(0).awaitCommit().fail(true);
         assertThat(client.read()).startsWith("-UNKNOWN");
-        assertThat(read(client, 2)).containsExactly("-MOVED 15495 127.0.0.1:7001", ":2");
+        assertThat(client.read(2)).containsExactly("-MOVED 15495 127.0.0.1:7001", ":2");
     }
 
     @Test
@@ -60,7 +59,7 @@ class FanoutTest {
                         "MULTI", "INCR b", "EXEC", "MULTI", "INCR c", "EXEC", "MULTI", "INCR a");
         node.client().runUntil("GET c", "1"::equals);
         node.replica(0).awaitCommit().succeed();
-        assertThat(read(client, 8))
+        assertThat(client.read(8))
                 .containsExactly(
                         "+OK", "+QUEUED", "[:1]", "+OK", "+QUEUED", "[:1]", "+OK", "+QUEUED");
         assertThat(client.run("EXEC")).isEqualTo("[:1]");
@@ -69,7 +68,7 @@ class FanoutTest {
     @Test
     void watch_outlastsAFanout() {
         RespClient client = node.send("WATCH a", "INCR b", "INCR a", "MULTI", "INCR a", "EXEC");
-        assertThat(read(client, 6)).endsWith("*nil");
+        assertThat(client.read(6)).endsWith("*nil");
     }
 
     @ParameterizedTest
@@ -79,18 +78,18 @@ class FanoutTest {
         node.client().runUntil("GET c", "1"::equals);
         node.expect("GET a", "nil");
         node.replica(0).awaitCommit().succeed();
-        assertThat(read(client, 4)).endsWith(":1");
+        assertThat(client.read(4)).endsWith(":1");
     }
 
     @Test
     void tracking_keepsInvalidationsBehindTheirReplies() {
         RespClient client = node.send("HELLO 3", "CLIENT TRACKING ON", "GET b", "GET c", "INCR c");
-        assertThat(read(client, 6)).endsWith("_", "_", ":1", ">[invalidate, [c]]");
+        assertThat(client.read(6)).endsWith("_", "_", ":1", ">[invalidate, [c]]");
     }
 
     @Test
     void mutedReplies_areLeftOut() {
-        assertThat(read(node.send("CLIENT REPLY SKIP", "INCR b", "GET c", "GET b"), 2))
+        assertThat(node.send("CLIENT REPLY SKIP", "INCR b", "GET c", "GET b").read(2))
                 .containsExactly("nil", "1");
     }
 
@@ -101,7 +100,7 @@ class FanoutTest {
         RespClient client = node.send("INCR b", "INCR c", "INCR b");
         node.client().runUntil("GET c", "1"::equals);
         node.replica(0).releaseReads();
-        assertThat(read(client, 3)).containsExactly(":6", ":1", ":7");
+        assertThat(client.read(3)).containsExactly(":6", ":1", ":7");
     }
 
     @Test
@@ -113,6 +112,21 @@ class FanoutTest {
         node.expect("CLIENT KILL TYPE normal", ":1");
         node.awaitWaiting(0);
         assertThat(node.run("CLIENT UNPAUSE", "DBSIZE")).isEqualTo(":0");
+    }
+
+    @Test
+    void fanout_whoseLastBranchesEndInOneRound_leavesTheNextAlone() {
+        for (int shard = 1; shard < 3; shard++) {
+            node.cluster().setLeader(shard, OTHER);
+            node.cluster().observer().detach(node.replica(shard)).join();
+        }
+        node.run("CLIENT PAUSE 60000 WRITE");
+        RespClient client = node.send("GET b", "INCR c", "INCR a");
+        client.read();
+        client.send("INCR", "b").send("GET", "c").flush();
+        node.client().runUntil("CLIENT LIST", list -> list.matches("(?s).*qbuf=[1-9].*"));
+        node.run("CLIENT UNPAUSE");
+        assertThat(client.read(4).get(2)).isEqualTo(":1");
     }
 
     @Test
@@ -132,7 +146,7 @@ class FanoutTest {
         RespClient client = node.connect().sendRaw("INCR b\r\nINCR c\r\n*x\r\n");
         client.flush();
         client.socket().shutdownOutput();
-        assertThat(read(client, 2)).containsExactly(":1", ":1");
+        assertThat(client.read(2)).containsExactly(":1", ":1");
         assertThat(client.read()).startsWith("-ERR Protocol error");
     }
 
@@ -148,17 +162,13 @@ class FanoutTest {
         RespClient client = sendWithHeldCommit(pipeline.toArray(String[]::new));
         node.client().runUntil("GET {c}n", "1"::equals);
         node.replica(0).awaitCommit().succeed();
-        assertThat(read(client, 6).getLast()).startsWith("[:2, vvv");
-        assertThat(read(client, 12).stream().filter(value::equals).count()).isEqualTo(12);
+        assertThat(client.read(6).getLast()).startsWith("[:2, vvv");
+        assertThat(client.read(12).stream().filter(value::equals).count()).isEqualTo(12);
         assertThat(node.run("INFO commandstats")).contains("cmdstat_incr:calls=3,");
     }
 
     private RespClient sendWithHeldCommit(String... commands) {
         node.replica(0).holdNextCommit();
         return node.send(commands);
-    }
-
-    private static List<String> read(RespClient client, int count) {
-        return Stream.generate(client::read).limit(count).toList();
     }
 }

@@ -10,6 +10,7 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.StoreCommitter;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,9 @@ public final class FakeReplica implements Replica {
     private final AtomicLong commits = new AtomicLong();
     private volatile boolean leads = true;
     private volatile boolean holds;
+    private volatile SlotRange slots;
+    private volatile CompletableFuture<Boolean> writes = CompletableFuture.completedFuture(true);
+    private volatile CompletableFuture<String> writer = new CompletableFuture<>();
     private volatile long appliedMillis;
 
     FakeReplica(int shard) {
@@ -42,6 +46,11 @@ public final class FakeReplica implements Replica {
     public void setLeading(boolean leading) {
         epoch.incrementAndGet();
         leads = leading;
+    }
+
+    /** Narrows its slots before the topology does, as a split would; null to follow that. */
+    public void setSlots(SlotRange own) {
+        slots = own;
     }
 
     public void setAppliedMillis(long millis) {
@@ -55,6 +64,21 @@ public final class FakeReplica implements Replica {
 
     public void releaseReads() {
         reads.complete(true);
+    }
+
+    /** Makes commands that add data wait on their thread for {@link #releaseWrites}. */
+    public void holdWrites() {
+        writer = new CompletableFuture<>();
+        writes = new CompletableFuture<>();
+    }
+
+    /** Returns the name of the thread that has run the first such command. */
+    public String awaitWriter() {
+        return writer.orTimeout(30, TimeUnit.SECONDS).join();
+    }
+
+    public void releaseWrites() {
+        writes.complete(true);
     }
 
     /** Makes the next commit wait for the test, which gets it from {@link #awaitCommit}. */
@@ -84,6 +108,11 @@ public final class FakeReplica implements Replica {
     }
 
     @Override
+    public SlotRange slots() {
+        return slots;
+    }
+
+    @Override
     public LogKV store() {
         return store;
     }
@@ -105,7 +134,8 @@ public final class FakeReplica implements Replica {
 
     @Override
     public boolean hasRoomFor(long bytes) {
-        return true;
+        writer.complete(Thread.currentThread().getName());
+        return writes.join();
     }
 
     @Override

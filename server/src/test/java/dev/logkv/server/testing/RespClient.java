@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A blocking client for tests, which renders replies as compact text that keeps their types: {@code
@@ -100,6 +101,11 @@ public final class RespClient implements AutoCloseable {
     /** Returns the next reply or message as text, or {@code closed} at the end of the stream. */
     public String read() {
         return readTree().toString();
+    }
+
+    /** Returns several replies or messages as text. */
+    public List<String> read(int count) {
+        return Stream.generate(this::read).limit(count).toList();
     }
 
     /** Returns the next reply or message as a string or an {@link Aggregate}. */

@@ -99,7 +99,7 @@ public final class TestNode implements BeforeEachCallback, AfterEachCallback {
     private void start(int count, Consumer<ServerOptions.Builder> settings) {
         cluster = new FakeCluster(count);
         ServerOptions.Builder options =
-                ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS);
+                ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS).shardThreads(3);
         settings.accept(options.clock(() -> Instant.ofEpochMilli(millis.get())));
         server = cluster.serve(options.build());
         connect();

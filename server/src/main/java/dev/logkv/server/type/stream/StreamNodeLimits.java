@@ -2,7 +2,7 @@ package dev.logkv.server.type.stream;
 
 /**
  * The settings that say when a node of a stream is full, and thus in which steps an approximate
- * trim proceeds. 0 means no limit. Not thread-safe.
+ * trim proceeds. 0 means no limit. Thread-safe.
  */
 public final class StreamNodeLimits {
 
@@ -11,8 +11,8 @@ public final class StreamNodeLimits {
 
     private static final long TRIMMED_NODES_DEFAULT = 100;
 
-    private long entriesMax = 100;
-    private long bytesMax = 4096;
+    private volatile long entriesMax = 100;
+    private volatile long bytesMax = 4096;
 
     public long entriesMax() {
         return entriesMax;

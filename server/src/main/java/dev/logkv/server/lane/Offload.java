@@ -1,0 +1,267 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Branch;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
+import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.Failures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a round that a shard thread runs. The event loop {@linkplain #add admits} them,
+ * the thread {@linkplain #run attempts} them in order, and the loop {@linkplain #conclude
+ * concludes} the attempts in the same order. A client's requests stay in its input until then, so
+ * the thread may stop after any of them.
+ */
+final class Offload {
+    /** An attempt, with the events that it has caused. */
+    private record Result(Attempt attempt, List<KeyEvent> events) {}
+
+    /** One client's part. The client stays running meanwhile. */
+    static final class Turn {
+        final Client client;
+        final long queuedNanos;
+        private final List<Run> requests = new ArrayList<>();
+        private final List<Result> results = new ArrayList<>();
+        private @Nullable ClientSession session;
+        private long replyBytesLeft;
+
+        /** Whether a request that needs the event loop follows. */
+        private boolean isCut;
+
+        /** What has failed outside a handler. */
+        private @Nullable Throwable failure;
+
+        private Turn(Client client, long queuedNanos) {
+            this.client = client;
+            this.queuedNanos = queuedNanos;
+        }
+
+        /** Returns whether it has left requests that the rest of the round should run. */
+        boolean isUnfinished() {
+            return client.isRunning()
+                    && (isCut || client.input().hasPending() || results.size() < requests.size());
+        }
+    }
+
+    private final Lane lane;
+    private final Keyspace keyspace;
+    private final Dispatcher dispatcher;
+    private final Tally tally;
+    private final CommandTimer timer;
+    private final Clients clients;
+    private final Failures failures;
+    private final long shareBytes;
+    private final long roundBytesMax;
+    private final List<Turn> turns = new ArrayList<>();
+
+    /** The size of the round's messages, if each event becomes one. */
+    private long messageBytes;
+
+    Offload(
+            Lane lane,
+            Dispatcher dispatcher,
+            Tally tally,
+            CommandTimer timer,
+            Clients clients,
+            Failures failures,
+            long roundBytesMax) {
+        this.lane = lane;
+        this.dispatcher = dispatcher;
+        this.tally = tally;
+        this.timer = timer;
+        this.clients = clients;
+        this.failures = failures;
+        this.roundBytesMax = roundBytesMax;
+        keyspace = lane.keyspace();
+        shareBytes = clients.limits().shareBytes();
+    }
+
+    boolean isEmpty() {
+        return turns.isEmpty();
+    }
+
+    boolean endsWith(Client client) {
+        return !turns.isEmpty() && turns.getLast().client.equals(client);
+    }
+
+    /**
+     * Returns whether a request must be added. Once any is, none that could use data may overtake
+     * it, and so fill the round or wake a blocked client.
+     */
+    boolean takes(Client client, Run request) {
+        return turns.isEmpty()
+                ? lane.mayOffload() && canRun(client, request)
+                : !request.command().has(Flag.BEGINS_TRANSACTION);
+    }
+
+    /** Adds an admitted request and some that follow it, and returns how many the thread gets. */
+    int add(Client client, long queuedNanos, Run first, int countMax) {
+        var turn = new Turn(client, queuedNanos);
+        client.input().hold(new Pending(first, lane));
+        if (canRun(client, first)) {
+            Branch branch = client.branch();
+            turn.replyBytesLeft = branch == null ? Long.MAX_VALUE : branch.roomBytes();
+            turn.session = client.session().copy();
+            turn.requests.add(first);
+            client.input()
+                    .peek(
+                            countMax - 1,
+                            arguments -> {
+                                Run next = client.admitEarly(lane, first, arguments);
+                                turn.isCut = next == null;
+                                return next != null && turn.requests.add(next);
+                            });
+        }
+        turns.add(turn);
+        return turn.requests.size();
+    }
+
+    /** Prepares the lane for {@link #run}. */
+    void begin() {
+        for (Turn turn : turns) {
+            if (turn.client.hasEnded()) {
+                turn.requests.clear(); // it may have been told that they were refused
+            }
+        }
+        dispatcher.updateExpiry();
+        keyspace.overlay().postponeAbove(shareBytes);
+        tally.beginOffload();
+        messageBytes = lane.outbox().bytes() - lane.outbox().replies().position();
+    }
+
+    /** Attempts requests until the round is full. This alone runs on the shard thread. */
+    void run() {
+        long startNanos = timer.restart();
+        int count = 0;
+        for (Turn turn : turns) {
+            try {
+                for (Run request : turn.requests) {
+                    Result result = attempt(turn, request);
+                    if (result.attempt().isPostponed()
+                            || wakesClient(result)
+                            || !hasRoom(++count, startNanos)) {
+                        return;
+                    }
+                    if (result.attempt().miss() != null) {
+                        break;
+                    }
+                }
+            } catch (RuntimeException | Error e) {
+                turn.failure = e;
+                return;
+            }
+        }
+    }
+
+    /** Reverses {@link #begin}, and returns the turns, which the caller must conclude. */
+    List<Turn> end() {
+        keyspace.overlay().postponeAbove(Long.MAX_VALUE);
+        try {
+            tally.endOffload();
+            return List.copyOf(turns);
+        } finally {
+            turns.clear();
+        }
+    }
+
+    /** Concludes a turn's attempts, and returns how many have a reply. */
+    int conclude(Turn turn) {
+        int count = 0;
+        for (int i = 0; i < turn.results.size(); i++) {
+            try {
+                count += conclude(turn.client, turn.results.get(i), i == 0) ? 1 : 0;
+            } catch (RuntimeException | Error e) {
+                clients.kill(turn.client); // it would take the next reply for this one
+                failures.ofCommand(e);
+            }
+        }
+        if (turn.failure != null) {
+            turn.client.disconnect(failures.ofCommand(turn.failure).reply());
+        }
+        return count;
+    }
+
+    /** The writes of a client that has ended meanwhile commit too, so their events are needed. */
+    private boolean conclude(Client client, Result result, boolean isFirst) {
+        Attempt attempt = result.attempt();
+        boolean hasReply = attempt.miss() == null && !attempt.isPostponed();
+        Command command = attempt.execution().request().command();
+        if (client.hasEnded()) {
+            if (!hasReply) {
+                return false;
+            }
+        } else if (isFirst) {
+            client.input().takePending();
+        } else {
+            client.input().takePeeked();
+            client.session().beginRequest();
+            client.session().setLastCommand(command);
+        }
+        if (attempt.isPostponed()) {
+            Run repetition = attempt.execution().repetition();
+            Objects.requireNonNull(repetition.retry()).keepOnLoop();
+            client.input().hold(new Pending(repetition, lane));
+            return false;
+        }
+        if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
+            client.session().endTransaction();
+        }
+        keyspace.events().addAll(result.events());
+        dispatcher.conclude(attempt);
+        return hasReply;
+    }
+
+    private Result attempt(Turn turn, Run request) {
+        Attempt attempt =
+                dispatcher.attempt(
+                        turn.client,
+                        Objects.requireNonNull(turn.session),
+                        request,
+                        null,
+                        Math.min(shareBytes, turn.replyBytesLeft));
+        var result = new Result(attempt, List.copyOf(keyspace.events()));
+        turn.results.add(result);
+        keyspace.events().clear();
+        turn.replyBytesLeft -= attempt.to() - attempt.from();
+        messageBytes += (long) result.events().size() * Outbox.MESSAGE_BYTES;
+        return result;
+    }
+
+    /** A blocked client must be served before the next command, which could take its element. */
+    private boolean wakesClient(Result result) {
+        for (KeyEvent event : result.events()) {
+            if (lane.blocked().mayWake(event)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasRoom(int count, long startNanos) {
+        return Turns.hasTime(count, timer.nanos() - startNanos, clients.limits().roundNanosMax())
+                && keyspace.overlay().bytes() < roundBytesMax
+                && !keyspace.overlay().isRoundFull()
+                && lane.outbox().replies().position() + messageBytes < roundBytesMax;
+    }
+
+    /** If the shard has split since the request was routed, the dispatcher has it routed again. */
+    private boolean canRun(Client client, Run request) {
+        Retry retry = request.retry();
+        return request.isShardLocal(client.session())
+                && request.shard().equals(keyspace.slots())
+                && Parking.mayPark(request)
+                && (retry == null || !retry.needsLoop());
+    }
+}

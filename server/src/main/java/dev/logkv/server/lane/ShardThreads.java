@@ -1,0 +1,69 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.connection.Limits;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The threads that run the {@link Offload}s of all lanes. They start on demand. */
+public final class ShardThreads {
+    public static final int COUNT_MAX = 128;
+
+    /** The one event loop, which admits all requests, is unlikely to keep more busy. */
+    private static final int DEFAULT_COUNT_MAX = 8;
+
+    /** What the {@link dev.logkv.server.spi.Interpreter} expects. */
+    private static final long STACK_BYTES = 8 << 20;
+
+    private final Executor loop;
+    private final ExecutorService pool;
+    private final int count;
+
+    public ShardThreads(Executor loop, Limits limits) {
+        this.loop = loop;
+        count = limits.shardThreads();
+
+        pool =
+                Executors.newFixedThreadPool(
+                        Math.max(1, count),
+                        Thread.ofPlatform()
+                                .name("logkv-shard-", 1)
+                                .daemon()
+                                .stackSize(STACK_BYTES)
+                                .factory());
+    }
+
+    public static int defaultCount(int cores) {
+        return cores == 1 ? 0 : Math.min(cores, DEFAULT_COUNT_MAX);
+    }
+
+    /** Waits for the running work, and ends the threads. */
+    public void close() {
+        pool.close();
+    }
+
+    boolean isEnabled() {
+        return count > 0;
+    }
+
+    /** Runs some work on a thread, and then its continuation on the event loop. */
+    void run(Runnable work, Runnable continuation) {
+        var isClaimed = new AtomicBoolean();
+        Runnable task =
+                () -> {
+                    if (!isClaimed.getAndSet(true)) {
+                        try {
+                            work.run();
+                        } finally {
+                            Loaders.post(loop, continuation);
+                        }
+                    }
+                };
+        try {
+            pool.execute(task);
+        } catch (OutOfMemoryError _) {
+            task.run(); // no thread could start, but the task may have been queued
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.logkv.server.script;
+
+import dev.logkv.server.connection.Limits;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.ScriptException;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The interpreters of the shard threads, as many as have run scripts at once. Each compiles a
+ * script when it first runs it. Scripts keep no state between runs, so any interpreter will do.
+ * Thread-safe.
+ */
+final class InterpreterPool {
+    /** An interpreter, which one thread at a time has borrowed. */
+    final class Loan implements AutoCloseable {
+        private final Interpreter interpreter = factory.get();
+        private final ReplyBuffer replies = new ReplyBuffer(replyBytesMax, 64 << 10);
+
+        /** By SHA-1. */
+        private final Map<String, Interpreter.Script> compiled = new HashMap<>();
+
+        private long compiledBytes;
+        private long seenFlushes = flushes.get();
+        private long countedBytes;
+
+        /**
+         * Returns this interpreter's form of a script that the node's own has compiled.
+         *
+         * @param bytes its estimated memory
+         */
+        Interpreter.Script script(String sha, byte[] code, long bytes) {
+            Interpreter.Script script = compiled.get(sha);
+            if (script == null) {
+                if (compiledBytes + bytes > shareBytes) {
+                    clear();
+                }
+                try {
+                    script = interpreter.compile(sha, code);
+                } catch (ScriptException _) {
+                    throw new Postponed(); // it has met a limit this time
+                }
+                compiled.put(sha, script);
+                compiledBytes += bytes;
+            }
+            return script;
+        }
+
+        ReplyBuffer replies() {
+            replies.postponeAbove(shareBytes);
+            return replies;
+        }
+
+        @Override
+        public void close() {
+            if (seenFlushes != flushes.get()) {
+                seenFlushes = flushes.get();
+                clear();
+            }
+            long bytes = interpreter.usedBytes();
+            usedBytes.addAndGet(bytes - countedBytes);
+            countedBytes = bytes;
+            idle.push(this);
+        }
+
+        private void clear() {
+            compiled.values().forEach(Interpreter.Script::close);
+            compiled.clear();
+            compiledBytes = 0;
+        }
+    }
+
+    private final Supplier<Interpreter> factory;
+    private final int replyBytesMax;
+    private final long shareBytes;
+    private final Deque<Loan> idle = new ConcurrentLinkedDeque<>();
+    private final AtomicLong flushes = new AtomicLong();
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    InterpreterPool(Supplier<Interpreter> factory, Limits limits) {
+        this.factory = factory;
+        replyBytesMax = limits.commandBytesMax();
+        shareBytes = limits.shareBytes();
+    }
+
+    Loan borrow() {
+        Loan loan = idle.poll();
+        return loan == null ? new Loan() : loan;
+    }
+
+    /** Makes each interpreter free its scripts after its next run. */
+    void flush() {
+        flushes.incrementAndGet();
+    }
+
+    /** Returns the native memory of all interpreters, as of their last runs. */
+    long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /** No interpreter may be borrowed. */
+    void close() {
+        idle.forEach(loan -> loan.interpreter.close());
+        idle.clear();
+    }
+}
