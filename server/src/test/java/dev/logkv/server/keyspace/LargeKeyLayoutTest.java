@@ -45,6 +45,7 @@ class LargeKeyLayoutTest {
                 var client = new RespClient(server.address())) {
             IntStream.range(0, MEMBERS).forEach(i -> client.call("ZADD", "z", i, "m" + i));
             client.run("ZRANK z m950");
+            client.run("ZRANK z m500"); // adds a key list
             commitsLeft.set(3);
             client.run("ZREMRANGEBYSCORE z 100 1200");
             store.flush();

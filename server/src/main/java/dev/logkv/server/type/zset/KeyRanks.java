@@ -5,13 +5,16 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.storage.Scan;
 import dev.logkv.server.type.zset.RankTree.Leaf;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the keys of a score index and their ranks, by counting within one leaf of the
  * {@link RankTree}. A query that has to count far divides what it has passed into small leaves, at
  * about the cost of that count. The tree is thus built where it is needed, as in database cracking
- * (Idreos et al., CIDR 2007), and a set that is only used at its ends never gets one.
+ * (Idreos et al., CIDR 2007), and a set that is only used at its ends never gets one. The first
+ * count in a small leaf gives it a {@link KeyList}.
  *
  * <p>It saves the key, so it must be used before the command changes the set. Not thread-safe.
  */
@@ -49,6 +52,11 @@ final class KeyRanks {
     /** If it gives up after some steps, the result is wrong, but the leaf is smaller. */
     private long countBefore(byte[] key, long stepsMax) {
         Leaf leaf = tree.leafOf(key);
+        byte[] list = tree.listOf(leaf);
+        list = list == null ? buildList(leaf, key) : list;
+        if (list != null) {
+            return leaf.countBefore() + KeyList.countBefore(list, key);
+        }
         long steps = 0;
         boolean fromEnd = false;
         try (Scan below = item.scores().scan(Range.of(leaf.range().from(), key));
@@ -69,6 +77,10 @@ final class KeyRanks {
     byte[] keyAt(long rank) {
         Leaf leaf = tree.leafAt(rank);
         long index = rank - leaf.countBefore();
+        byte[] list = tree.listOf(leaf);
+        if (list != null) {
+            return KeyList.keyAt(list, index);
+        }
         boolean fromEnd = index > Math.max(LEAF_KEYS, leaf.count() / 2);
         long steps = fromEnd ? leaf.count() - 1 - index : index;
         byte[] key;
@@ -89,6 +101,31 @@ final class KeyRanks {
         if (steps > TREELESS_STEPS_MAX && item.keyspace().mayBuildIndex()) {
             countBefore(key, 2 * steps);
         }
+    }
+
+    /** Gives the leaf of a key a list and returns it, or null if the leaf cannot have one. */
+    private byte @Nullable [] buildList(Leaf leaf, byte[] key) {
+        if (leaf.count() > STEPS_MAX
+                || key.length > KeyList.KEY_BYTES_MAX
+                || !RankTree.exists(item)
+                || !item.keyspace().mayBuildIndex()) {
+            return null;
+        }
+        var keys = new ByteArrayOutputStream();
+        try (Scan scan = scan(leaf, false)) {
+            while (scan.next()) {
+                byte[] next = scan.key();
+                if (next.length > KeyList.KEY_BYTES_MAX) {
+                    return null;
+                }
+                keys.write(next.length);
+                keys.writeBytes(next);
+            }
+        }
+        byte[] list = keys.toByteArray();
+        tree.attach(key, list);
+        item.saveUnobserved();
+        return list;
     }
 
     private void afterCounting(Leaf leaf, boolean fromEnd, long steps) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * it never modifies. Not thread-safe.
  */
 final class RankNode {
-    /** The child of a link that stands for a range of the score index. On disk: never change. */
+    /** The child of a leaf without a {@link KeyList}. On disk: never change. */
     static final long LEAF = 0;
 
     /**
@@ -90,6 +90,11 @@ final class RankNode {
         return index;
     }
 
+    /** Returns whether the link is a leaf. Nodes have odd numbers, and lists even ones. */
+    boolean isLeaf() {
+        return child % 2 == 0;
+    }
+
     long count() {
         return count;
     }
@@ -113,11 +118,11 @@ final class RankNode {
         return source.hasRemaining() ? startAt(source.position()) : ofNode;
     }
 
-    /** Returns the node with another count in the link, or without the link if that is 0. */
-    byte[] withCount(long newCount) {
+    /** Returns the node with a changed link, or without the link if its count is 0. */
+    byte[] with(long newCount, long newChild) {
         return newCount == 0
                 ? splice(linkOffset, Bytes.EMPTY)
-                : splice(countOffset, Varints.encode(newCount, child));
+                : splice(countOffset, Varints.encode(newCount, newChild));
     }
 
     /** Returns the node with a new link, which takes the end of the current one's range. */

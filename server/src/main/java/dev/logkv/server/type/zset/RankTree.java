@@ -16,29 +16,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * A counted B+ tree whose leaves are ranges of a large sorted set's score index. The root is in the
  * key's body, and a set without a body is a single leaf. A leaf may have any size, so writers only
- * keep the counts exact; {@link KeyRanks} divides the leaves. Empty leaves and nodes are deleted,
- * but none are merged. The caller saves the key after a change. Not thread-safe.
+ * keep the counts and {@link KeyList}s exact; {@link KeyRanks} divides the leaves and adds the
+ * lists. Empty leaves and nodes are deleted, but none are merged. The caller saves the key after a
+ * change. Not thread-safe.
  */
 final class RankTree {
 
-    /** A range of the score index, the number of its keys, and of those before it. */
-    record Leaf(Range range, long count, long countBefore) {}
+    /**
+     * A range of the score index, the number of its keys, and of those before it.
+     *
+     * @param list the number of its {@link KeyList}, if it has one
+     */
+    record Leaf(Range range, long count, long countBefore, long list) {}
 
-    /** The first byte of a node's key among the elements. On disk: never renumber. */
+    /** The first byte of a node's or list's key among the elements. On disk: never renumber. */
     private static final long NODE = 3;
 
     /** Every change of a score rewrites up to two nodes per level. */
-    private static final int LINKS_MAX = 48;
+    private static final int LINKS_MAX = 24;
+
+    /** A leaf that grows beyond this loses its list, and can then be divided. */
+    private static final int LISTED_KEYS_MAX = 48;
 
     private final Item item;
-    private long lastNumber;
+    private long serial;
     private byte[] root;
 
     RankTree(Item item) {
         this.item = item;
         if (exists(item)) {
             ByteBuffer body = ByteBuffer.wrap(item.body());
-            lastNumber = Varints.get(body);
+            serial = Varints.get(body);
             root = Arrays.copyOfRange(item.body(), body.position(), body.limit());
         } else {
             root = RankNode.encode(List.of(new Link(Bytes.EMPTY, item.size(), RankNode.LEAF)));
@@ -74,12 +82,35 @@ final class RankTree {
         return descend((node, before) -> node.seek(rank - before));
     }
 
-    /** Divides a leaf at a key, from which on it has some of its keys, but not all. */
+    byte @Nullable [] listOf(Leaf leaf) {
+        return leaf.list() == RankNode.LEAF ? null : read(leaf.list());
+    }
+
+    /**
+     * Divides a leaf without a list at a key, from which on it has some of its keys, but not all.
+     */
     void divide(byte[] start, long upperCount) {
         Link upper = divide(root, this::setRoot, new Link(start, upperCount, RankNode.LEAF));
         if (upper != null) {
             setRoot(RankNode.encode(List.of(add(RankNode.decode(root)), upper)));
         }
+    }
+
+    /** Gives the leaf of a key a {@link KeyList}, which it must lack. */
+    void attach(byte[] key, byte[] list) {
+        long number = 2 * ++serial;
+        write(number, list);
+        long parent = 0;
+        RankNode node = new RankNode(root).seek(key);
+        while (!node.isLeaf()) {
+            parent = node.child();
+            node = new RankNode(read(parent)).seek(key);
+        }
+        byte[] changed = node.with(node.count(), number);
+        if (parent != 0) {
+            write(parent, changed);
+        }
+        setRoot(parent == 0 ? changed : root);
     }
 
     private Leaf descend(ObjLongConsumer<RankNode> seeker) {
@@ -91,8 +122,8 @@ final class RankTree {
             start = node.start(start);
             end = node.end(end);
             before += node.countBefore();
-            if (node.child() == RankNode.LEAF) {
-                return new Leaf(Range.of(start, end), node.count(), before);
+            if (node.isLeaf()) {
+                return new Leaf(Range.of(start, end), node.count(), before, node.child());
             }
         }
     }
@@ -104,7 +135,8 @@ final class RankTree {
         while (true) {
             RankNode node = new RankNode(bytes).seek(rises ? from : to);
             int lower = node.index();
-            if (node.seek(rises ? to : from).index() != lower) {
+            if (node.seek(rises ? to : from).index() != lower
+                    || (node.isLeaf() && node.child() != RankNode.LEAF)) {
                 writer.accept(count(count(bytes, to, 1), from, -1));
                 return;
             }
@@ -119,10 +151,19 @@ final class RankTree {
     /** Changes the nodes below one, and returns its new content. */
     private byte[] count(byte[] bytes, byte[] key, int change) {
         RankNode node = new RankNode(bytes).seek(key);
-        if (node.child() != RankNode.LEAF) {
-            write(node.child(), count(read(node.child()), key, change));
+        long child = node.child();
+        long count = node.count() + change;
+        if (!node.isLeaf()) {
+            write(child, count(read(child), key, change));
+        } else if (child != RankNode.LEAF) {
+            if (count > LISTED_KEYS_MAX || key.length > KeyList.KEY_BYTES_MAX) {
+                write(child, Bytes.EMPTY);
+                return node.with(count, RankNode.LEAF);
+            }
+            byte[] list = read(child);
+            write(child, change > 0 ? KeyList.with(list, key) : KeyList.without(list, key));
         }
-        return node.withCount(node.count() + change);
+        return node.with(count, child);
     }
 
     /** Adds a leaf below a node. If that node is split, it returns the link to the upper half. */
@@ -146,19 +187,20 @@ final class RankTree {
         int kept = Math.clamp(node.index(), LINKS_MAX / 4, 3 * LINKS_MAX / 4);
         Link added = add(links.subList(kept, links.size()));
         writer.accept(RankNode.encode(links.subList(0, kept)));
-        setRoot(root); // stores the last number
+        setRoot(root); // stores the serial number
         return added;
     }
 
     private Link add(List<Link> links) {
-        write(++lastNumber, RankNode.encode(links));
+        long number = 2 * ++serial + 1;
+        write(number, RankNode.encode(links));
         return new Link(
-                links.getFirst().start(), links.stream().mapToLong(Link::count).sum(), lastNumber);
+                links.getFirst().start(), links.stream().mapToLong(Link::count).sum(), number);
     }
 
     private void setRoot(byte[] node) {
         root = node;
-        item.setBody(node.length == 0 ? node : Bytes.concat(Varints.encode(lastNumber), node));
+        item.setBody(node.length == 0 ? node : Bytes.concat(Varints.encode(serial), node));
     }
 
     private byte[] read(long number) {

@@ -7,6 +7,7 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.testing.TestServer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,30 @@ class RankTest {
         assertThat(server.elements()).isZero();
     }
 
+    /** The scores converge, so that leaves with key lists run empty, overflow and get long keys. */
+    @Test
+    void rank_afterEachChangeOfAScore_agreesWithASortedList() {
+        add(1500, 1000);
+        for (int step = 0; step < 2000; step++) {
+            Scored old = model.remove(random.nextInt(model.size()));
+            var moved =
+                    new Scored(
+                            old.member(),
+                            step % 3 == 0 ? old.score() + 1 : 500 + random.nextInt(50));
+            int rank = ~Collections.binarySearch(model, moved, Scored.ORDER);
+            model.add(rank, moved);
+            server.expect("ZADD z " + moved.score() + " " + name(rank), ":0");
+            server.expect("ZRANK z " + name(rank), ":" + rank);
+            if (step % 50 == 0) {
+                query(false);
+            }
+        }
+        while (!model.isEmpty()) {
+            remove(0, 50);
+        }
+        assertThat(server.elements()).isZero();
+    }
+
     @Test
     void queue_usedAtItsEnds_getsNoTree() {
         add(3000, 1_000_000);
@@ -67,11 +92,14 @@ class RankTest {
         server.expect("ZRANK z " + name(2900), ":2900");
 
         var overlay = new Overlay(server.store(), Long.MAX_VALUE);
+        overlay.begin();
         overlay.limitReads(30);
         var set =
                 new SortedSetValue(
                         new Keyspace(overlay, null, 0).database(0).peek(Text.bytes("z")));
 
+        assertThat(set.rank(model.get(2000))).isEqualTo(2000);
+        overlay.limitReads(2); // its leaf has a key list now
         assertThat(set.rank(model.get(2000))).isEqualTo(2000);
         overlay.drain();
     }
