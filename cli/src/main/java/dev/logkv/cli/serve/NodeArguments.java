@@ -31,7 +31,7 @@ final class NodeArguments {
             names = "--shards",
             paramLabel = "N",
             description =
-                    "Number of shards of a new cluster, 1 to 256; it cannot be changed later."
+                    "Number of shards of a new cluster, 1 to 256; they can be split later."
                             + " Default: as many as DIR has, or 1.")
     @Nullable Integer shards;
 

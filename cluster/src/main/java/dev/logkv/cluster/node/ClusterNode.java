@@ -110,19 +110,26 @@ final class ClusterNode implements Cluster, ReplicaListener {
         this.directory = directory;
         this.network = network;
         this.clock = clock;
-        long storeBytesMax =
-                DiskShare.storeBytesMax(settings, directory.placement().replicas().size());
+        Placement known = directory.placement();
+        for (int index = 0; index < known.replicas().size(); index++) {
+            var _ = DiskShare.storeBytesMax(settings, known.extent(index));
+        }
+        view = new ClusterView(identity.id(), known, clock);
         var peers = new Peers(network, identity);
         Resources stores = Resources.own(settings.memoryBytes());
         resources =
                 new ShardResources(
                         raft,
                         peers,
-                        store ->
+                        files ->
                                 settings.storeOptions()
-                                        .apply(store)
+                                        .apply(files.store())
                                         .resources(stores)
-                                        .diskBytesMax(storeBytesMax),
+                                        .diskBytesMax(
+                                                DiskShare.storeBytesMax(
+                                                        settings,
+                                                        view.placement()
+                                                                .extent(files.shard().index()))),
                         settings.memoryBytes(),
                         new Semaphore(1),
                         settings.policy().electionTimeout(),
@@ -131,11 +138,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         this::hasAncestor,
                         new TermCheck(peers));
         policy = settings.policy();
-        view = new ClusterView(identity.id(), directory.placement(), clock);
+
         problems = new Problems(clock);
         disk = new DiskProbe(directory, view, clock);
         gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt, this::changed);
-        growth = new Growth(view, peers, this::replica);
+        growth = new Growth(view, peers, directory, resources.clones(), this::replica);
         broadcast = new Broadcast(view, peers, clock);
         administration = new Administration(view, peers, clock, this::replica, this::adopt);
         snapshots =
@@ -152,18 +159,12 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public void start(Observer server) {
         observer = server;
+        CompletableFuture.runAsync(this::startStoredShards, ticks).join();
         gossip.start();
         broadcast.start(server::received);
         administration.start(growth::sizes);
         growth.start(server, this::changed);
         resources.terms().serve(this::replica);
-        Placement placement = view.placement();
-        for (int index = 0; index < placement.replicas().size(); index++) {
-            if (placement.member(view.id()) != null
-                    && Files.exists(directory.shard(placement.shard(index)).root())) {
-                startShard(index);
-            }
-        }
         changed();
         disk.start();
         var _ = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -310,6 +311,12 @@ final class ClusterNode implements Cluster, ReplicaListener {
             return;
         }
         if (!view.placement().fits(next)) {
+            if (view.placement().isSupersededBy(next)) {
+                fail(
+                        "shard 0 was recovered without this node",
+                        new IllegalStateException(
+                                "the cluster lacks a split that this node has seen; keep its directory for the lost writes, and let it join with an empty one"));
+            }
             problems.warn(
                     "ignoring version " + next.version() + " of the placement, which is invalid");
             return;
@@ -464,6 +471,16 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         .toList());
     }
 
+    private void startStoredShards() {
+        Placement placement = view.placement();
+        for (int index = 0; index < placement.replicas().size(); index++) {
+            if (placement.member(view.id()) != null
+                    && Files.exists(directory.shard(placement.shard(index)).root())) {
+                startShard(index);
+            }
+        }
+    }
+
     /** A node with a clone may be one of the shard's voters, even if it is not assigned. */
     private void startShards(Placement placement) {
         for (int index = 0; index < placement.replicas().size() && !hasEnded.get(); index++) {
@@ -472,7 +489,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 continue;
             }
             if (placement.replicas().get(index).contains(view.id())
-                    || resources.clones().has(placement.slots(index).first())
+                    || resources.clones().has(Clones.Name.of(placement, index))
                     || (former != null && former.isSuperseded())) {
                 startShard(index);
             } else {

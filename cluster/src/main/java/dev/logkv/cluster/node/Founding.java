@@ -67,7 +67,7 @@ final class Founding {
             Placement placement,
             Consumer<LogKV> preparer)
             throws IOException {
-        new Clones(directory.node()).discardAll();
+        new Clones(directory.node()).discardIf(_ -> true);
         int shards = placement.replicas().size();
         for (int index = 0; index < shards; index++) {
             List<String> assigned = placement.replicas().get(index);

@@ -9,9 +9,12 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
+import dev.logkv.cluster.replica.Clones;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.SlotRange;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,9 +57,18 @@ final class Growth {
 
     private final ClusterView view;
     private final Peers peers;
+    private final NodeDirectory directory;
+    private final Clones clones;
     private final IntFunction<@Nullable ShardReplica> replicas;
 
-    Growth(ClusterView view, Peers peers, IntFunction<@Nullable ShardReplica> replicas) {
+    Growth(
+            ClusterView view,
+            Peers peers,
+            NodeDirectory directory,
+            Clones clones,
+            IntFunction<@Nullable ShardReplica> replicas) {
+        this.directory = directory;
+        this.clones = clones;
         this.view = view;
         this.peers = peers;
         this.replicas = replicas;
@@ -68,12 +80,13 @@ final class Growth {
                 PeerNetwork.Method.SPLIT,
                 (request, _) -> {
                     ShardReplica replica = replicas.apply(request.getInt());
-                    var slots = new SlotRange(request.getInt(), request.getInt());
-                    if (replica != null && slots.count() > 1) {
-                        replica.splitting().flush();
+                    Placement placement = view.placement();
+                    if (replica != null && request.getLong() == placement.version()) {
                         if (request.getBoolean()) {
-                            replica.splitting().request(slots);
+                            replica.splitting().request(placement.slots(replica.shard()));
                             changed.run();
+                        } else {
+                            replica.splitting().flush();
                         }
                     }
                 });
@@ -132,11 +145,7 @@ final class Growth {
             askAll(
                     holders,
                     PeerNetwork.Method.SPLIT,
-                    peers.request()
-                            .putInt(shard)
-                            .putInt(slots.first())
-                            .putInt(slots.last())
-                            .putBoolean(begins));
+                    peers.request().putInt(shard).putLong(placement.version()).putBoolean(begins));
         }
         return Optional.of(
                 "splitting shard "
@@ -176,7 +185,7 @@ final class Growth {
         return new Survey(bytes, objections, isSplitting);
     }
 
-    private void answer(Cluster.Observer server, Encoder reply) {
+    private void answer(Cluster.Observer server, Encoder reply) throws IOException {
         Placement placement = view.placement();
         List<ShardReplica> held =
                 IntStream.range(0, placement.replicas().size())
@@ -188,6 +197,12 @@ final class Growth {
                 (held.size() + 1) * ShardReplica.HEAP_BYTES > Runtime.getRuntime().maxMemory()
                         ? "its heap has no room for another replica; add nodes and rebalance, or raise -Xmx"
                         : server.objectionToSplit();
+        for (ShardReplica replica : held) {
+            Path store = directory.shard(placement.shard(replica.shard())).store();
+            if (!clones.reaches(store) || !clones.reaches(directory.root().resolve("shards"))) {
+                objection = store + " is on another file system than " + directory.node();
+            }
+        }
         reply.putLong(placement.version())
                 .putBoolean(
                         led.stream()

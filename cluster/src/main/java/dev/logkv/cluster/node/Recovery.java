@@ -172,11 +172,9 @@ final class Recovery {
             if (isAbandoned(old.shard(index))) {
                 continue;
             }
-            if (clones.has(slot)) {
-                clones.moveTo(slot, directory.shard(old.shard(index)));
-            }
+            clones.moveTo(Clones.Name.of(old, index), directory.shard(old.shard(index)));
             if (!hasStore(old, index) && held.stream().anyMatch(slots -> slots.contains(slot))) {
-                continue;
+                continue; // the split may be in its parent's log
             }
             try (ReplicaStore store = open(old, index)) {
                 held.add(store.applied().slots());
@@ -243,9 +241,7 @@ final class Recovery {
                 warn(shard + ": abandoned; it starts empty");
                 continue;
             }
-            if (clones.has(newest.slots(index).first())) {
-                clones.moveTo(newest.slots(index).first(), directory.shard(shard));
-            }
+            clones.moveTo(Clones.Name.of(newest, index), directory.shard(shard));
             try (ReplicaStore store = open(newest, index)) {
                 LogReplay.run(store, raftOf(store, shard), clones);
                 Placement stored = ReplicaStore.placement(store.store());
@@ -253,31 +249,18 @@ final class Recovery {
                 var planner = new Planner(newest, _ -> true);
                 planner.recordSplit(index, store.applied().slots().last(), null);
                 newest = planner.result();
-                cloneForMissedSplits(store, newest, index);
+
             } catch (UnusableException e) {
-                throw new IllegalStateException(shard + ": " + e.getMessage(), e);
+                throw new IllegalStateException(
+                        shard
+                                + ": "
+                                + e.getMessage()
+                                + ". If this node has missed the split that made it, copy the directory shards/N from a stopped survivor. Otherwise move a restored backup to shards/N/store, or a 'logkv checkpoint' of its parent's store, which lacks all later writes",
+                        e);
             }
             crashPoint.run();
         }
         return newest;
-    }
-
-    /** A store that has missed a split is also that of the new shard, unless that has its own. */
-    private void cloneForMissedSplits(ReplicaStore parent, Placement placement, int index)
-            throws IOException {
-        for (int child = index + 1; child < placement.replicas().size(); child++) {
-            ShardDirectory files = directory.shard(placement.shard(child));
-            int slot = placement.slots(child).first();
-            if (slot > placement.slots(index).last()
-                    && parent.applied().slots().contains(slot)
-                    && !hasStore(placement, child)
-                    && !isAbandoned(files.shard())) {
-                DurableFiles.createDirectories(files.root());
-                DurableFiles.deleteTree(files.incoming());
-                parent.store().checkpoint(files.incoming());
-                DurableFiles.move(files.incoming(), files.store());
-            }
-        }
     }
 
     private static void warn(String message) {

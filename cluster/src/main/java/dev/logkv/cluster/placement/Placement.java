@@ -35,6 +35,7 @@ public record Placement(
     static final String PREFERS_LEADER = "prefers leader";
     static final String SLOTS_PREFIX = "slots of ";
     static final String GENERATION_PREFIX = "generation of ";
+    static final String PARENT_PREFIX = "parent generation of ";
     static final String SURVIVOR_PREFIX = "survivor of ";
 
     /** A node. One that is leaving has no assignments, but may still have replicas. */
@@ -69,6 +70,7 @@ public record Placement(
                         name ->
                                 isOrphan(name)
                                         || name.startsWith(GENERATION_PREFIX)
+                                        || name.startsWith(PARENT_PREFIX)
                                         || name.startsWith(SURVIVOR_PREFIX));
         kept.put(Topology.FORMAT, Integer.toString(Encoder.FORMAT));
         return new Placement(cluster, 1, members, replicas, kept);
@@ -97,6 +99,8 @@ public record Placement(
         return other.cluster.equals(cluster)
                 && other.replicas.size() >= replicas.size()
                 && other.hasValidShards()
+                && IntStream.range(0, replicas.size())
+                        .allMatch(shard -> slots(shard).first() == other.slots(shard).first())
                 && other.settings.getOrDefault(Topology.FORMAT, "1").matches("\\d{1,9}")
                 && other.replicas.stream()
                         .allMatch(
@@ -143,6 +147,18 @@ public record Placement(
                         Collectors.toMap(
                                 shard -> SLOTS_PREFIX + shard,
                                 shard -> slots.get(shard).toString()));
+    }
+
+    /** Returns the generation of the group whose split has made a shard's current group, or -1. */
+    public int parentGeneration(int shard) {
+        return Integer.parseInt(settings.getOrDefault(PARENT_PREFIX + shard, "-1"));
+    }
+
+    /** Returns whether a newer placement is from another recovery of shard 0. */
+    public boolean isSupersededBy(Placement newer) {
+        return newer.cluster.equals(cluster)
+                && newer.hasValidShards()
+                && newer.shard(0).generation() > shard(0).generation();
     }
 
     /** Returns the node from whose replica a shard was last recovered, or null. */
@@ -200,6 +216,7 @@ public record Placement(
         try {
             for (int index = 0; index < replicas.size(); index++) {
                 var _ = shard(index);
+                var _ = parentGeneration(index);
                 byFirstSlot.put(slots(index).first(), slots(index));
             }
         } catch (NumberFormatException | IndexOutOfBoundsException _) {

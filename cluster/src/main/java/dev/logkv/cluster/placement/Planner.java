@@ -1,6 +1,5 @@
 package dev.logkv.cluster.placement;
 
-import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.SlotRange;
 import java.util.ArrayDeque;
@@ -89,12 +88,7 @@ public final class Planner {
                         && settings.equals(current.settings());
         return same
                 ? current
-                : new Placement(
-                        current.cluster(),
-                        current.version() + (recovered == 0 ? SKIPPED_VERSIONS : 1),
-                        members,
-                        replicas,
-                        settings);
+                : new Placement(current.cluster(), nextVersion(), members, replicas, settings);
     }
 
     /**
@@ -203,8 +197,10 @@ public final class Planner {
         slots.set(parent, new SlotRange(old.first(), lastSlot));
         slots.add(new SlotRange(lastSlot + 1, old.last()));
         settings.putAll(Placement.settingsOf(slots));
+        settings.put(Placement.GENERATION_PREFIX + replicas.size(), Long.toString(nextVersion()));
         settings.put(
-                Placement.GENERATION_PREFIX + replicas.size(), Integer.toString(ShardId.SPLIT));
+                Placement.PARENT_PREFIX + replicas.size(),
+                Integer.toString(current.shard(parent).generation()));
         List<String> assigned = replicas.get(parent);
         Collections.swap(assigned, 0, Math.max(0, assigned.indexOf(leader)));
         replicas.add(new ArrayList<>(assigned));
@@ -213,8 +209,8 @@ public final class Planner {
     /** Gives a shard a new Raft group, which starts from one replica . */
     public void recover(int shard, String survivor) {
         recovered = shard;
-        int generation = Math.max(current.shard(shard).generation(), ShardId.SPLIT) + 1;
-        settings.put(Placement.GENERATION_PREFIX + shard, Integer.toString(generation));
+        settings.remove(Placement.PARENT_PREFIX + shard);
+        settings.put(Placement.GENERATION_PREFIX + shard, Long.toString(nextVersion()));
         settings.put(Placement.SURVIVOR_PREFIX + shard, survivor);
         setLeaving(survivor, false);
         var assigned = new ArrayList<>(List.of(survivor));
@@ -280,6 +276,10 @@ public final class Planner {
         String move = separateZones();
         move = move != null ? move : moveReplica();
         return move != null ? move : moveLeader();
+    }
+
+    private long nextVersion() {
+        return current.version() + (recovered == 0 ? SKIPPED_VERSIONS : 1);
     }
 
     private void checkCanSpare(int shard, String id) {

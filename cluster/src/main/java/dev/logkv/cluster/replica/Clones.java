@@ -2,6 +2,7 @@ package dev.logkv.cluster.replica;
 
 import dev.logkv.LogKV;
 import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,14 +11,31 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checkpoints that a node's replicas have made at a split, until they become the new shards'
- * stores. Each is named by its first slot, because the shard gets its number later. Thread-safe.
+ * stores. Thread-safe.
  */
 public final class Clones {
+    /**
+     * Identifies a split, whose shard gets its number only later. A parent's group splits at a slot
+     * at most once, but a recovered one may do so again.
+     */
+    public record Name(int firstSlot, int parentGeneration) {
+        public static Name of(Placement placement, int shard) {
+            return new Name(placement.slots(shard).first(), placement.parentGeneration(shard));
+        }
+
+        @Override
+        public String toString() {
+            return firstSlot + "-" + parentGeneration;
+        }
+    }
+
     private final Path root;
-    private final Set<Integer> present = ConcurrentHashMap.newKeySet();
+    private final Set<Name> present = ConcurrentHashMap.newKeySet();
 
     /** Finds the clones in the directory {@code node}, and deletes those that are incomplete. */
     public Clones(Path node) throws IOException {
@@ -26,8 +44,9 @@ public final class Clones {
         try (var paths = Files.newDirectoryStream(root)) {
             for (Path path : paths) {
                 String name = String.valueOf(path.getFileName());
-                if (name.matches("\\d{1,5}")) {
-                    present.add(Integer.parseInt(name));
+                if (name.matches("\\d{1,5}-\\d{1,9}")) {
+                    String[] parts = name.split("-", 2);
+                    present.add(new Name(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])));
                 } else {
                     DurableFiles.deleteRecursively(path);
                 }
@@ -36,54 +55,70 @@ public final class Clones {
     }
 
     /** Never blocks. */
-    public boolean has(int firstSlot) {
-        return present.contains(firstSlot);
+    public boolean has(Name name) {
+        return present.contains(name);
+    }
+
+    /** Returns whether a directory's files can be linked and renamed to and from here. */
+    public boolean reaches(Path directory) throws IOException {
+        return Files.getFileStore(directory).equals(Files.getFileStore(root));
     }
 
     /** Clones a store that has applied all entries before a split, unless that was done already. */
-    synchronized void create(int firstSlot, LogKV parent, LogEntry split) {
-        if (has(firstSlot)) {
+    synchronized void create(Name name, LogKV parent, LogEntry split) {
+        if (has(name)) {
             return;
         }
-        Path next = root.resolve(firstSlot + ".new");
+        Path next = root.resolve(name + ".new");
         try {
             Files.createDirectories(next);
             parent.checkpoint(next.resolve("store"));
             DurableFiles.write(next.resolve("entry"), split.encode());
-            DurableFiles.move(next, directory(firstSlot));
+            DurableFiles.move(next, directory(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        present.add(firstSlot);
+        present.add(name);
     }
 
-    /** Makes a clone a shard's store, unless that has one, and returns the split's entry. */
-    public synchronized LogEntry moveTo(int firstSlot, ShardDirectory shard) throws IOException {
-        Path store = directory(firstSlot).resolve("store");
+    /** Passes a clone, if it exists, to the group that continues its parent. */
+    synchronized void inherit(Name old, int generation) throws IOException {
+        if (has(old)) {
+            var name = new Name(old.firstSlot(), generation);
+            DurableFiles.move(directory(old), directory(name));
+            present.add(name);
+            present.remove(old);
+        }
+    }
+
+    /**
+     * Makes a clone a shard's store, unless that has one. Returns its entry, or null without it.
+     */
+    public @Nullable LogEntry moveTo(Name name, ShardDirectory shard) throws IOException {
+        if (!has(name)) {
+            return null;
+        }
+        Path store = directory(name).resolve("store");
         if (Files.exists(store) && !Files.exists(shard.store())) {
             DurableFiles.createDirectories(shard.root());
             DurableFiles.move(store, shard.store());
         }
         return LogEntry.decode(
-                Objects.requireNonNull(DurableFiles.read(directory(firstSlot).resolve("entry"))));
+                Objects.requireNonNull(DurableFiles.read(directory(name).resolve("entry"))));
     }
 
-    void discard(int firstSlot) throws IOException {
-        if (has(firstSlot)) {
-            synchronized (this) {
-                DurableFiles.deleteTree(directory(firstSlot));
-                present.remove(firstSlot);
+    public void discardIf(Predicate<Name> isUseless) throws IOException {
+        for (Name name : present) {
+            if (isUseless.test(name)) {
+                synchronized (this) {
+                    DurableFiles.deleteTree(directory(name));
+                    present.remove(name);
+                }
             }
         }
     }
 
-    public void discardAll() throws IOException {
-        for (int firstSlot : present) {
-            discard(firstSlot);
-        }
-    }
-
-    private Path directory(int firstSlot) {
-        return root.resolve(Integer.toString(firstSlot));
+    private Path directory(Name name) {
+        return root.resolve(name.toString());
     }
 }

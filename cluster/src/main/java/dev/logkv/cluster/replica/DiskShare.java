@@ -1,10 +1,12 @@
 package dev.logkv.cluster.replica;
 
+import dev.logkv.cluster.placement.Extent;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Topology;
 import java.util.Locale;
 
 /**
- * Divides a node's disk bound. Every shard gets an equal share, whether or not the node has a
+ * Divides a node's disk bound. Every shard gets a share by its slots, whether or not the node has a
  * replica of it, so that a shard fits on every node wherever it moves. Three quarters of a share
  * are for the store, and one is for the Raft log.
  */
@@ -27,12 +29,21 @@ public final class DiskShare {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "the disk bound is %,d bytes; a node needs %d MiB for each shard of its cluster, which has %d",
+                            "the disk bound is %,d bytes; a node needs %d MiB for each shard of its cluster, and the smallest has 1/%d of the slots",
                             bound,
                             BYTES_MIN >> 20,
                             shards));
         }
         return bound / shards / (STORE_BYTES_PER_LOG_BYTE + 1) * STORE_BYTES_PER_LOG_BYTE;
+    }
+
+    /** Returns the same for one shard, which a split may have made smaller than others. */
+    public static long storeBytesMax(NodeSettings settings, Extent extent) {
+        return storeBytesMax(
+                settings,
+                extent.evenShards() > 0
+                        ? extent.evenShards()
+                        : Math.round((float) Topology.SLOTS / extent.slots().count()));
     }
 
     /** Returns the space for the Raft log of a store with a bound, which may be 0 for none. */

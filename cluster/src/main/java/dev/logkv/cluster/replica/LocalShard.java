@@ -239,7 +239,7 @@ public final class LocalShard {
             ReplicaStore store =
                     raft.exists()
                             ? ReplicaStore.open(
-                                    storePath, shard, resources.storeOptions().apply(storePath))
+                                    storePath, shard, resources.storeOptions().apply(directory))
                             : origin.begin();
             if (store == null) {
                 defect = "this node has no replica";
@@ -419,7 +419,7 @@ public final class LocalShard {
 
     private void createRaftFiles() throws IOException {
         try (ReplicaStore store =
-                ReplicaStore.open(storePath, shard, resources.storeOptions().apply(storePath))) {
+                ReplicaStore.open(storePath, shard, resources.storeOptions().apply(directory))) {
             raft.create(Objects.requireNonNull(store.configuration()));
         } catch (UnusableException e) {
             throw new RetryException("the snapshot is unusable: " + e.getMessage());

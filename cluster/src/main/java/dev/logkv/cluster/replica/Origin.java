@@ -35,6 +35,7 @@ final class Origin {
     private final Clones clones;
     private final ClusterView view;
     private final int firstSlot;
+    private final Clones.Name clone;
     private final Path started;
 
     Origin(ShardDirectory directory, ShardResources resources, ClusterView view) {
@@ -43,13 +44,14 @@ final class Origin {
         this.view = view;
         shard = directory.shard();
         clones = resources.clones();
-        firstSlot = view.placement().slots(shard.index()).first();
+        clone = Clones.Name.of(view.placement(), shard.index());
+        firstSlot = clone.firstSlot();
         started = resources.node().resolve("started", shard.group().toString());
     }
 
     /** Moves a replica of the group before a recovery out of the way. It may have lost writes. */
     void setAsideSuperseded() throws IOException {
-        if (shard.generation() > ShardId.SPLIT
+        if (isNew()
                 && !isSurvivor()
                 && !directory.raft().exists()
                 && Files.exists(directory.raft().root())) {
@@ -71,10 +73,10 @@ final class Origin {
      */
     boolean awaitsClone() {
         // In this order, because a parent makes the clone before it gives up the slots.
-        return shard.generation() == ShardId.SPLIT
+        return clone.parentGeneration() >= 0
                 && isNew()
                 && resources.hasAncestor().test(shard.index())
-                && !clones.has(firstSlot);
+                && !clones.has(clone);
     }
 
     /**
@@ -89,18 +91,18 @@ final class Origin {
 
     /** Creates the missing Raft files and returns the open store, or null if it must be copied. */
     @Nullable ReplicaStore begin() throws IOException, UnusableException {
-        boolean isCloned = shard.generation() == ShardId.SPLIT && clones.has(firstSlot);
-        if (!isNew() || !(isCloned || isSurvivor())) {
+
+        if (!isNew() || !(clones.has(clone) || isSurvivor())) {
             return null;
         }
-        LogEntry split = isCloned ? clones.moveTo(firstSlot, directory) : null;
+        LogEntry split = clones.moveTo(clone, directory);
         ReplicaStore store =
                 ReplicaStore.openIf(
                         directory.store(),
                         applied ->
                                 applied.shard().cluster().equals(shard.cluster())
                                         && applied.slots().contains(firstSlot),
-                        resources.storeOptions().apply(directory.store()));
+                        resources.storeOptions().apply(directory));
         try {
             if (!store.applied().shard().equals(shard)) {
                 if (split == null) {
@@ -126,17 +128,25 @@ final class Origin {
         }
     }
 
-    /** Deletes the rest of a used clone, or one that has come too late. */
+    /** Deletes the rest of a used clone, one that has come too late, and those of lost groups. */
     void discardClone() throws IOException {
-        clones.discard(firstSlot);
+        clones.discardIf(
+                name ->
+                        name.firstSlot() == firstSlot
+                                || (name.parentGeneration() < shard.generation()
+                                        && view.placement()
+                                                .slots(shard.index())
+                                                .contains(name.firstSlot())));
     }
 
     private void takeUpperHalf(ReplicaStore store, LogEntry logged) {
         var split = (Entry.Split) Entry.decode(Objects.requireNonNull(logged.data()));
         Applied parent = store.applied().accepting(logged, split.round().millis());
+        // The other voters of a parent that was recovered meanwhile have no clone.
+        boolean isInherited = parent.shard().generation() != clone.parentGeneration();
         store.begin(
                 parent.with(new SlotRange(firstSlot, parent.slots().last())).startOf(shard),
-                store.configuration(),
+                isInherited ? alone() : store.configuration(),
                 view.placement(),
                 split);
     }
@@ -148,12 +158,21 @@ final class Origin {
         // It may have missed a split, or have one that the placement lacks.
         int lastSlot =
                 Math.min(store.applied().slots().last(), placement.slots(shard.index()).last());
-        var self = Voter.of(view.id(), resources.peers().self().address());
+        if (lastSlot < placement.slots(shard.index()).last()) {
+            clones.inherit(
+                    new Clones.Name(lastSlot + 1, store.applied().shard().generation()),
+                    shard.generation());
+        }
         store.begin(
                 store.applied().with(new SlotRange(firstSlot, lastSlot)).startOf(shard),
-                LogEntry.firstConfiguration(List.of(self)),
+                alone(),
                 placement,
                 null);
+    }
+
+    private LogEntry alone() {
+        return LogEntry.firstConfiguration(
+                List.of(Voter.of(view.id(), resources.peers().self().address())));
     }
 
     private boolean isNew() {

@@ -273,7 +273,10 @@ public final class ReplicaStore implements AutoCloseable {
             case Entry.Split split
                     when applied.matches(split.round().basis(), logged.term())
                             && !Objects.requireNonNull(configuration()).isJoint() -> {
-                clones.create(split.firstSlot(), store, logged);
+                clones.create(
+                        new Clones.Name(split.firstSlot(), applied.shard().generation()),
+                        store,
+                        logged);
                 leftovers = Leftovers.DATA;
                 var kept = new SlotRange(applied.slots().first(), split.firstSlot() - 1);
                 change(

@@ -15,7 +15,7 @@ public record ShardDirectory(Path root, ShardId shard) {
     }
 
     /** Returns where a snapshot is assembled before it replaces the store. */
-    public Path incoming() {
+    Path incoming() {
         return root.resolve("incoming");
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 /**
  * What the replicas of a node share.
  *
- * @param storeOptions returns options for the store in a directory, within the memory budget
+ * @param storeOptions returns options for a replica's store, within the memory budget
  * @param memoryBytes the memory budget of all replicas together
  * @param fetches has one permit, so that the node copies one snapshot at a time
  * @param node the directory of the node's own files
@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
 public record ShardResources(
         RaftHost raft,
         Peers peers,
-        Function<Path, Options.Builder> storeOptions,
+        Function<ShardDirectory, Options.Builder> storeOptions,
         long memoryBytes,
         Semaphore fetches,
         Duration electionTimeout,

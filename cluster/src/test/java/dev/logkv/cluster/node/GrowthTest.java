@@ -2,8 +2,11 @@ package dev.logkv.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
 import java.io.IOException;
@@ -56,12 +59,7 @@ class GrowthTest {
                     replica.beginRound(leader.millis()) == null
                             ? CompletableFuture.failedFuture(new IllegalStateException())
                             : replica.commit(READ);
-            cluster.await(
-                    () ->
-                            leader.cluster()
-                                    .recover(0, leader.id())
-                                    .handle((_, failure) -> failure == null)
-                                    .join());
+            recover(cluster, leader);
             assertThatThrownBy(read::join).isInstanceOf(CompletionException.class);
 
             cluster.put(0, "later", "v");
@@ -70,6 +68,51 @@ class GrowthTest {
             cluster.assertConverges(0);
             assertThat(lost.getFirst().directory.resolve("node/superseded")).isNotEmptyDirectory();
         }
+    }
+
+    @Test
+    void recover_fromAReplicaThatHasMissedASplit_stopsTheNodesThatHaveSeenIt() {
+        try (var cluster = new TestCluster(root, 1).grow(2)) {
+            TestNode survivor = cluster.followers(0).getFirst();
+            cluster.assertConverges(0);
+            survivor.close();
+            cluster.leader(0).split(0);
+            TestNode lost = cluster.put(1, "lost", "v");
+            cluster.running().forEach(TestNode::close);
+            recover(cluster, survivor.restart());
+
+            assertThat(lost.restart().ended.join()).contains("recovered without this node");
+        }
+    }
+
+    @Test
+    void recover_withASplitOnlyInTheLog_startsBothHalves() {
+        try (var cluster = new TestCluster(root, 1).grow(1)) {
+            TestNode leader = cluster.put(0, "k", "v");
+            TestNode follower = cluster.followers(0).getFirst();
+            RaftGroup lost = follower.shard(0).group();
+            var closing = CompletableFuture.runAsync(follower::close);
+            TestNode.await(() -> !lost.isAlive());
+            ShardReplica replica = leader.shard(0);
+            assumeTrue(replica.beginRound(leader.millis()) != null, "it has noticed the loss");
+            long before = replica.group().lastIndex();
+            replica.splitting().splitWithRound(replica.slots().upperHalf(), List.of());
+            var _ = replica.commit(READ);
+            closing.join();
+            assumeTrue(replica.group().lastIndex() > before, "it has noticed the loss");
+            recover(cluster, leader);
+
+            assertThat(cluster.leader(1).get(1, "k")).isNotNull();
+        }
+    }
+
+    private static void recover(TestCluster cluster, TestNode survivor) {
+        cluster.await(
+                () ->
+                        survivor.cluster()
+                                .recover(0, survivor.id())
+                                .handle((_, failure) -> failure == null)
+                                .join());
     }
 
     private static long entriesOf(TestNode leader, Effects effects) {

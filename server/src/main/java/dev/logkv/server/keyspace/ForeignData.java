@@ -32,7 +32,16 @@ public final class ForeignData {
                                 database,
                                 database.entriesBetween(own.last() + 1, Topology.SLOTS),
                                 bytesMax);
-        return count > 0 ? count : dropBuckets(keyspace, bytesMax);
+        return count > 0 ? count : dropBuckets(keyspace, bytesMax) + dropDatabases(keyspace);
+    }
+
+    /** A backup from before the first split may have others, which were emptied for it. */
+    private static int dropDatabases(Keyspace keyspace) {
+        long before = keyspace.overlay().writes();
+        for (int index = 1; index < Keyspace.DATABASES; index++) {
+            keyspace.database(index).flush();
+        }
+        return keyspace.overlay().writes() == before ? 0 : 1;
     }
 
     private static int dropKeys(Database database, Range foreign, long bytesMax) {

@@ -85,7 +85,11 @@ class SplitTest {
         TestNode node = cluster.start(1, 1).getFirst();
         TestNode restored = cluster.newNode();
         fill(node);
-        checkpoint(node, restored, 0);
+        try (Connection other = node.connect()) {
+            List.of("SELECT 1", "SET k v").forEach(other::run);
+            checkpoint(node, restored, 0);
+            other.run("FLUSHDB");
+        }
         Map<String, Long> entries = entries(node, 1);
         var splitting = CompletableFuture.runAsync(() -> cluster.split(3));
         int added = 0;
