@@ -50,6 +50,10 @@ final class Comparison implements AutoCloseable {
         this.succeeded = succeeded;
         redis = new Peer(redisAddress, protocol);
         logkv = new Peer(logkvAddress, protocol);
+        // XINFO has the fields of Redis 7.2 only for such a client.
+        List<Request> greeting = List.of(Request.of("CLIENT", "SETINFO", "lib-name", "comparison"));
+        logkv.send(greeting);
+        logkv.receive(greeting);
     }
 
     /** Runs a batch, and returns Redis's last reply. */

@@ -81,7 +81,7 @@ class RedisDifferentialTest {
         try (LogKV store = open();
                 LogKVServer server = serve(store);
                 var client = new RespClient(server.address())) {
-            client.run("CLIENT SETINFO lib-name differential"); // for the fields of Redis 7.2
+
             assertThat(dataCommands(client.send("COMMAND").readTree()))
                     .as("data commands, which need a line in commands.txt or a longer run")
                     .contains("get", "object|encoding")

@@ -14,7 +14,7 @@ enum Reference {
     REDIS_8_8("8.8");
 
     private static final Set<String> FIELDS_OF_7_2 =
-            Set.of("inactive", "active-time", "entries-read", "lag");
+            Set.of("idle", "seen-time", "inactive", "active-time", "entries-read", "lag");
 
     private final String version;
 
