@@ -1,15 +1,14 @@
 package dev.logkv.server.keyspace;
 
-import dev.logkv.Bucket;
-import dev.logkv.Cursor;
-import dev.logkv.LogKV;
 import dev.logkv.Range;
-import dev.logkv.Snapshot;
 import dev.logkv.server.keyspace.Database.Counts;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Overlay;
+import dev.logkv.server.storage.Scan;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * snapshot, and the commands add up their changes since then. That sum is an entry of the store, so
  * it is undone with a command. Not thread-safe.
  */
-public final class Census implements AutoCloseable {
+public final class Census {
     /** The number of entries that one {@link #advance} reads. */
     private static final int STEP_ENTRIES = 1 << 16;
 
@@ -27,30 +26,34 @@ public final class Census implements AutoCloseable {
 
     private static final Counts ONE_KEY = new Counts(1, 0, 0);
 
-    private record Part(Bucket bucket, Range range, Function<byte[], Counts> weight) {}
+    private record Part(BucketView bucket, Range range, Function<byte[], Counts> weight) {}
 
     private final Keyspace keyspace;
     private final SlotRange slots;
-    private final Snapshot snapshot;
+    private final Overlay snapshot;
     private final ArrayDeque<Part> unread = new ArrayDeque<>();
     private Counts counted = Counts.ZERO;
 
-    /** Begins a census, as the first write of a round. It is void if that round fails. */
-    public Census(Keyspace keyspace, LogKV store, SlotRange slots) {
+    /**
+     * Begins a census, as the first write of a round. It is void if that round fails.
+     *
+     * @param snapshot a new overlay of the same store
+     */
+    public Census(Keyspace keyspace, Overlay snapshot, SlotRange slots) {
+        this.snapshot = snapshot;
         this.keyspace = keyspace;
         this.slots = slots;
         Database database = keyspace.database(0);
-        addPart(
-                store.findBucket(Layout.KEYS),
-                database.entriesBetween(slots.first(), slots.last() + 1),
-                _ -> ONE_KEY);
-        addPart(
-                store.findBucket(Layout.EXPIRY),
-                database.partitionRange(),
-                key -> Database.countsOfExpiryEntry(key, slots));
+        Range entries = database.entriesBetween(slots.first(), slots.last() + 1);
         keyspace.raiseLayout();
         state(keyspace).put(CHANGES_KEY, Counts.ZERO.encode());
-        snapshot = store.snapshot();
+        snapshot.isolateRound();
+        unread.add(new Part(snapshot.bucket(Layout.KEYS), entries, _ -> ONE_KEY));
+        unread.add(
+                new Part(
+                        snapshot.bucket(Layout.EXPIRY),
+                        database.partitionRange(),
+                        key -> Database.countsOfExpiryEntry(key, slots)));
         keyspace.setCounted(slots);
     }
 
@@ -72,7 +75,7 @@ public final class Census implements AutoCloseable {
     public int advance() {
         Part part = unread.remove();
         int entries = 0;
-        try (Cursor cursor = snapshot.scan(part.bucket(), part.range())) {
+        try (Scan cursor = part.bucket().scan(part.range())) {
             while (entries < STEP_ENTRIES && cursor.next()) {
                 counted = counted.plus(part.weight().apply(cursor.key()));
                 entries++;
@@ -91,11 +94,14 @@ public final class Census implements AutoCloseable {
         return changes == null ? null : counted.plus(Counts.decode(changes));
     }
 
-    /** An {@link #advance} that is still running may fail. */
-    @Override
-    public void close() {
+    /** Stops counting, and releases the snapshot after any {@link #advance} that is running. */
+    public void end(@Nullable CompletableFuture<?> advancing) {
         keyspace.setCounted(null);
-        snapshot.close();
+        if (advancing == null) {
+            snapshot.drain();
+        } else {
+            var _ = advancing.whenComplete((_, _) -> snapshot.drain());
+        }
     }
 
     static void add(Keyspace keyspace, Counts more) {
@@ -108,12 +114,6 @@ public final class Census implements AutoCloseable {
     static void invalidate(Keyspace keyspace) {
         if (keyspace.counted() != null) {
             state(keyspace).delete(CHANGES_KEY);
-        }
-    }
-
-    private void addPart(@Nullable Bucket bucket, Range range, Function<byte[], Counts> weight) {
-        if (bucket != null) {
-            unread.add(new Part(bucket, range, weight));
         }
     }
 

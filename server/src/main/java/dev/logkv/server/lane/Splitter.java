@@ -77,10 +77,11 @@ final class Splitter {
 
     /** Starts over, as it must if the store may have changed other than by this lane. */
     void reset() {
-        try (Census _ = census) {
-            census = null;
-            loading = null;
+        if (census != null) {
+            census.end(loading);
         }
+        census = null;
+        loading = null;
     }
 
     private void step() {
@@ -105,7 +106,7 @@ final class Splitter {
         Census current = census;
         if (current == null || !current.slots().equals(slots)) {
             reset();
-            census = new Census(keyspace, store, slots);
+            census = new Census(keyspace, new Overlay(store, Long.MAX_VALUE), slots);
         } else if (!current.isComplete()) {
             load(() -> new Progress(current.advance(), List.of()));
         } else {

@@ -94,6 +94,7 @@ class SplitTest {
         var splitting = CompletableFuture.runAsync(() -> cluster.split(3));
         int added = 0;
         while (!splitting.isDone()) {
+            assertPipelineKeepsItsOrder(node, added);
             assertThat(cluster.client().run("SET new" + added++ + " v")).isEqualTo("+OK");
             assertThat(cluster.client().call("DBSIZE").integer()).isEqualTo(KEYS + added);
             assertThat(cluster.client().call("KEYS", "old*").texts()).hasSize(KEYS);
@@ -111,6 +112,25 @@ class SplitTest {
         assertComplete(restored.found(0), entries);
         restored.kill();
         assertComplete(node.launch("recover=" + id).awaitServing(), entries);
+    }
+
+    /** Each half gets appends between the other's, and is left as it was. */
+    private void assertPipelineKeepsItsOrder(TestNode node, int round) {
+        List<String> keys = List.of(Keys.in(LOWER, round + "p"), Keys.in(UPPER, round + "p"));
+        try (Connection connection = node.connect()) {
+            List.of("a", "b", "c")
+                    .forEach(letter -> keys.forEach(key -> connection.send("APPEND", key, letter)));
+            keys.forEach(key -> connection.send("GETDEL", key));
+            List<String> replies =
+                    Stream.generate(connection::read).limit(8).map(Reply::toString).toList();
+            if (replies.stream()
+                    .anyMatch(reply -> reply.startsWith("-CLUSTERDOWN"))) { // on a busy machine
+                keys.forEach(key -> cluster.client().call("DEL", key));
+            } else {
+                assertThat(replies)
+                        .containsExactly(":1", ":1", ":2", ":2", ":3", ":3", "abc", "abc");
+            }
+        }
     }
 
     private void assertComplete(TestNode node, Map<String, Long> entries) {
