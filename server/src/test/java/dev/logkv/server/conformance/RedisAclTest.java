@@ -115,7 +115,10 @@ class RedisAclTest {
                 String expected = reference.call(dryRun);
                 String actual = client.call(dryRun);
                 verdicts.merge(actual.replaceFirst("(?s)'.*'", ""), 1, Integer::sum);
-                if (!agrees(actual, expected)) {
+                // Redis 7.0 finds no key in a PFMERGE without sources, and so checks none.
+                boolean isUnchecked =
+                        request.name().equals("PFMERGE") && request.words().size() == 2;
+                if (!isUnchecked && !agrees(actual, expected)) {
                     mismatches.putIfAbsent(
                             request.name(),
                             user

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.Keys;
 import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;

@@ -1,4 +1,4 @@
-package dev.logkv.tests.cluster.harness;
+package dev.logkv.tests.cluster.workload;
 
 import dev.logkv.server.spi.SlotRange;
 import redis.clients.jedis.util.JedisClusterCRC16;
