@@ -108,7 +108,7 @@ public final class Clones {
     }
 
     public void discardIf(Predicate<Name> isUseless) throws IOException {
-        for (Name name : present) {
+        for (Name name : Set.copyOf(present)) {
             if (isUseless.test(name)) {
                 synchronized (this) {
                     DurableFiles.deleteTree(directory(name));
