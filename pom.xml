@@ -40,6 +40,8 @@
         <module>engine</module>
         <module>tests/testkit</module>
         <module>lz4</module>
+        <module>s3</module>
+        <module>encryption</module>
         <module>integrations/micrometer</module>
         <module>server</module>
         <module>cluster</module>
@@ -71,6 +73,9 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>
+        <!-- Keep distribution/src/copyright in sync. -->
+        <aws.version>2.59.7</aws.version>
+        <tink.version>1.24.0</tink.version>
         <jedis.version>8.0.2</jedis.version>
         <lettuce.version>7.9.0.RELEASE</lettuce.version>
         <netty.version>4.2.21.Final</netty.version>
@@ -141,6 +146,16 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-lz4</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-s3</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-encryption</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

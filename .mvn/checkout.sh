@@ -9,16 +9,17 @@ state=$root/cli/target
 
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
 # The module path and the sources to watch are derived from these lists. lz4 is for compressed tables, and
-# the command line compiles against the server. Only cluster nodes and scripts need the extensions.
+# the command line compiles against the server. Only nodes, scripts, S3 and encryption need the extensions.
 core_jars="engine/$output/logkv.jar lz4/$output/logkv-lz4.jar
     integrations/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
-extension_jars="cluster/$output/logkv-cluster.jar lua/$output/logkv-lua.jar"
+extension_jars="cluster/$output/logkv-cluster.jar lua/$output/logkv-lua.jar
+    s3/$output/logkv-s3.jar encryption/$output/logkv-encryption.jar"
 all_jars="$core_jars $extension_jars"
 
 lib=$root/cli/$output/lib # third-party libraries
 core_stamp=$state/launcher-core.stamp # has the start time of the last successful build of those jars
 all_stamp=$state/launcher-all.stamp
-if [ "$needs" = node ] || [ -n "$scripts" ]; then
+if [ "$needs" = node ] || [ -n "$scripts$storage" ]; then
     extent=all jars=$all_jars stamp=$all_stamp
 else
     extent=core jars=$core_jars stamp=$core_stamp

@@ -30,6 +30,16 @@
             </dependency>
             <dependency>
                 <groupId>dev.logkv</groupId>
+                <artifactId>logkv-s3</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-encryption</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
                 <artifactId>logkv-kafka-streams</artifactId>
                 <version>${project.version}</version>
             </dependency>

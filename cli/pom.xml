@@ -137,7 +137,7 @@
     </build>
 
     <profiles>
-        <!-- Cluster nodes and scripts. The launcher builds without them until a command needs one. -->
+        <!-- Cluster nodes, scripts, S3 and encryption. The launcher builds without them until a command needs one. -->
         <profile>
             <id>server-extensions</id>
             <activation>
@@ -155,6 +155,16 @@
                 <dependency>
                     <groupId>dev.logkv</groupId>
                     <artifactId>logkv-lua</artifactId>
+                    <scope>runtime</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-s3</artifactId>
+                    <scope>runtime</scope>
+                </dependency>
+                <dependency>
+                    <groupId>dev.logkv</groupId>
+                    <artifactId>logkv-encryption</artifactId>
                     <scope>runtime</scope>
                 </dependency>
             </dependencies>

@@ -43,6 +43,11 @@
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
+            <artifactId>logkv-encryption</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
             <artifactId>logkv-lz4</artifactId>
             <scope>test</scope>
         </dependency>

@@ -10,6 +10,8 @@ module dev.logkv {
     requires static jdk.jfr;
     requires static org.jspecify;
 
+    uses dev.logkv.BackupCipherProvider;
+    uses dev.logkv.BackupStorageProvider;
     uses dev.logkv.BlockCompressor;
 
     exports dev.logkv;

@@ -6,12 +6,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * A backup repository: a directory of incremental backups of a store, with point-in-time recovery.
- * Backups share unchanged files, so each takes only the space of its new data. A store can be
- * restored to any backup, and to most points in time between two backups; see {@link #keepLog}.
+ * A backup repository: incremental backups of a store in a directory or an object store, with
+ * point-in-time recovery. Backups share unchanged files, so each takes only the space of its new
+ * data. A store can be restored to any backup, and to most points in time between two backups; see
+ * {@link #keepLog}.
  *
  * <pre>{@code
  * Backup backup = Backup.in(Path.of("backups"));
@@ -21,7 +26,9 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p>This class is thread-safe, and the records that it returns are immutable. Only one process at
- * a time can add or delete backups; others fail with {@link LogKVException.Locked}.
+ * a time can add or delete backups; the other fails with {@link LogKVException.Locked}. In a
+ * directory that is the later one. In an object store it is the earlier one, whose machine may be
+ * lost.
  */
 public final class Backup {
 
@@ -43,6 +50,78 @@ public final class Backup {
     public static Backup in(Path directory) {
         return new Backup(
                 BackupRepository.real(directory), ProgressListener.NONE, BackupRepository.ANY_LINE);
+    }
+
+    /** Returns a handle to the repository in an object store. Nothing is read or created yet. */
+    public static Backup in(BackupStorage storage) {
+        return new Backup(
+                BackupRepository.real(storage), ProgressListener.NONE, BackupRepository.ANY_LINE);
+    }
+
+    /**
+     * Returns a handle to the repository at a URL or a path. Nothing is read or created yet.
+     *
+     * @param location a directory, or {@code s3://bucket/prefix}, which needs {@code logkv-s3} on
+     *     the class path
+     * @throws IllegalArgumentException if the URL is malformed, or no module provides its scheme
+     */
+    public static Backup at(String location) {
+        if (!location.matches("(?s)\\p{Alpha}[\\p{Alnum}+.-]+://.*")) {
+            return in(Path.of(location));
+        }
+        String scheme = location.substring(0, location.indexOf(':'));
+        for (BackupStorageProvider provider :
+                ServiceLoader.load(BackupStorageProvider.class, Backup.class.getClassLoader())) {
+            if (provider.scheme().equals(scheme)) {
+                return in(provider.open(location));
+            }
+        }
+        throw new IllegalArgumentException(
+                scheme.equals("s3")
+                        ? "backups in S3 need dev.logkv:logkv-s3 and its dependencies on the class path"
+                        : "backups cannot be stored at %s:// URLs; give a directory or s3://BUCKET/PREFIX"
+                                .formatted(scheme));
+    }
+
+    /** Returns the repository's path or URL. */
+    public String location() {
+        return repository.location();
+    }
+
+    /**
+     * Returns a handle to the same repository that encrypts what it writes, and authenticates what
+     * it reads. A repository is encrypted from its first backup or not at all. Calls with a wrong
+     * or missing key throw an {@link IllegalArgumentException} and change nothing.
+     */
+    public Backup encrypted(BackupCipher cipher) {
+        return new Backup(repository.encrypted(Objects.requireNonNull(cipher)), listener, line);
+    }
+
+    /**
+     * Returns a handle to the separate repository of a cluster's shard, at {@code shards/N} below
+     * this one.
+     */
+    public Backup shard(int number) {
+        if (number < 0) {
+            throw new IllegalArgumentException("shard is " + number + "; must be at least 0");
+        }
+        return new Backup(repository.shard(number), listener, line);
+    }
+
+    /**
+     * Returns the sorted numbers of the {@linkplain #shard shards} that have a repository here,
+     * with or without a complete backup.
+     */
+    public List<Integer> shards() {
+        return repository.shards();
+    }
+
+    /**
+     * Returns the cluster whose {@linkplain #startAsLeader leader} has last written to this shard's
+     * repository, if any has.
+     */
+    public Optional<UUID> cluster() {
+        return repository.cluster();
     }
 
     /**
@@ -86,8 +165,9 @@ public final class Backup {
      *
      * <p>This reads the entire store. New files are verified and copied. Shared files are compared
      * with their copies in the repository, and corrupt or missing copies are rewritten, which also
-     * repairs earlier backups. A failure leaves earlier backups unchanged, and the next attempt
-     * resumes where this one stopped.
+     * repairs earlier backups. In an object store, copies are not downloaded, so only missing ones
+     * are noticed. A failure leaves earlier backups unchanged, and the next attempt resumes where
+     * this one stopped.
      *
      * @param store the store's directory
      * @throws IllegalArgumentException if there is no store, if the repository has backups of
@@ -126,8 +206,8 @@ public final class Backup {
      * To restore a state that was reported earlier, use that state's {@linkplain Created#sequence
      * sequence number}.
      *
-     * <p>Log copying pauses while a scheduled backup copies new files, and throughout the first
-     * backup and any backup forced by a bulk load. It catches up afterwards.
+     * <p>Log copying pauses during the first backup and any backup forced by a bulk load. It
+     * catches up afterwards.
      *
      * @param store the store's directory; the store may be open
      * @param every the interval between backups
@@ -140,6 +220,58 @@ public final class Backup {
     public void follow(
             Path store, Duration every, int keep, Predicate<? super Created> shouldContinue) {
         repository.follow(store, every, keep, shouldContinue, listener);
+    }
+
+    /**
+     * Starts a continuous backup with the {@linkplain ContinuousBackup.Policy#DEFAULT default
+     * policy}.
+     */
+    public ContinuousBackup start(Path store) {
+        return start(store, ContinuousBackup.Policy.DEFAULT);
+    }
+
+    /**
+     * Starts to back up a store continuously, on a background thread. Unlike {@link #follow}, this
+     * returns at once, outlasts failures and prunes by age.
+     *
+     * <p>A store that was restored from this repository takes it over. The store that it replaces
+     * is refused from then on, unless the handle is {@link #adopting}.
+     *
+     * @param store the store's directory; the store may be open
+     * @throws IllegalArgumentException if there is no store
+     */
+    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
+        return repository.start(store, policy);
+    }
+
+    /**
+     * Starts the continuous backup of a replica that leads a {@linkplain #shard shard}; a node of a
+     * cluster calls this. It takes over from earlier leaders. The repository refuses lower terms,
+     * unrelated clusters, and a cluster that a restored one has replaced.
+     */
+    public ContinuousBackup startAsLeader(
+            Path store, ContinuousBackup.Policy policy, UUID cluster, int shard, long term) {
+        return repository.asLeader(cluster, shard, term).start(store, policy);
+    }
+
+    /**
+     * Returns whether no backup was ever completed here. Throws if that is unknown, as during an
+     * outage.
+     */
+    public boolean isEmpty() {
+        return repository.isEmpty();
+    }
+
+    /**
+     * Restores the newest backup, unless the directory has a store or the repository {@link
+     * #isEmpty}. An interrupted restore is repeated.
+     *
+     * @return empty if nothing was restored
+     */
+    public Optional<Restored> restoreIfEmpty(Path target) {
+        return repository.hasStore(target) || isEmpty()
+                ? Optional.empty()
+                : Optional.of(restore(target));
     }
 
     /** Returns the backups and the restorable time spans. Reads only one small file per backup. */
@@ -163,7 +295,8 @@ public final class Backup {
      * repository has backups of several {@linkplain Entry#store copies of a store}, each series is
      * pruned separately.
      *
-     * <p>Deletes nothing while a restore is running in any process; see {@link Pruned#isDeferred}.
+     * <p>In a directory, this deletes nothing while a restore is running in any process; see {@link
+     * Pruned#isDeferred}.
      *
      * @param keep the number of backups to keep, at least 1
      */

@@ -5,6 +5,7 @@ import dev.logkv.engine.store.StoreOpener;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -469,6 +470,11 @@ public interface LogKV extends Bucket, AutoCloseable {
      */
     default Checkpoint checkpoint(Path directory) {
         throw new UnsupportedOperationException("checkpoint");
+    }
+
+    /** Returns the store's directory, or nothing if it is in memory. */
+    default Optional<Path> directory() {
+        return Optional.empty();
     }
 
     /**

@@ -93,9 +93,9 @@ public abstract sealed class LogKVException extends RuntimeException {
         /**
          * Creates the exception for a locked resource other than a store.
          *
-         * @param cause describes the lock holder
+         * @param cause describes the lock holder, if that is known
          */
-        public Locked(String message, Locked cause) {
+        public Locked(String message, @Nullable Locked cause) {
             super(message, cause);
         }
     }

@@ -47,6 +47,14 @@ class LauncherTest {
                     "lua/target/launcher/logkv-lua.jar",
                     "cli/target/launcher/lib/infinispan-lua51-platform-1.jar");
 
+    private static final List<String> STORAGE_JARS =
+            List.of(
+                    "s3/target/launcher/logkv-s3.jar",
+                    "encryption/target/launcher/logkv-encryption.jar",
+                    "cli/target/launcher/lib/sdk-core-2.5.jar",
+                    "cli/target/launcher/lib/utils-2.5.jar",
+                    "cli/target/launcher/lib/tink-1.jar");
+
     private static final List<String> STAMPS =
             List.of("cli/target/launcher-core.stamp", "cli/target/launcher-all.stamp");
 
@@ -66,7 +74,9 @@ class LauncherTest {
             create(checkout.resolve(jar), "");
         }
         for (String jar :
-                Stream.of(LIBRARIES, NODE_JARS, SCRIPT_JARS).flatMap(List::stream).toList()) {
+                Stream.of(LIBRARIES, NODE_JARS, SCRIPT_JARS, STORAGE_JARS)
+                        .flatMap(List::stream)
+                        .toList()) {
             create(checkout.resolve(jar), "");
         }
         for (String stamp : STAMPS) {
@@ -144,6 +154,18 @@ class LauncherTest {
     }
 
     @Test
+    void s3AndEncryption_areOnlyForBackupsThatUseThem() throws Exception {
+        for (String argument : List.of("s3://bucket", "--backup-key-file=k")) {
+            assertThat(entries(run(Map.of(), "backups", argument), "-cp"))
+                    .containsAll(STORAGE_JARS);
+        }
+        List<String> without = run(Map.of(), "get", "d", "s3://bucket");
+
+        assertThat(without).doesNotContain("-cp");
+        assertThat(modulePath(without)).doesNotContainAnyElementsOf(STORAGE_JARS);
+    }
+
+    @Test
     void jedis_isOnlyForMigrate() throws Exception {
         String jedis = "cli/target/launcher/lib/jedis-8.jar";
         create(checkout.resolve(jedis), "");
@@ -190,7 +212,9 @@ class LauncherTest {
         age(create(checkout.resolve("pom.xml"), ""), 30);
         age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
         for (String jar :
-                Stream.of(JARS, LIBRARIES, NODE_JARS, SCRIPT_JARS).flatMap(List::stream).toList()) {
+                Stream.of(JARS, LIBRARIES, NODE_JARS, SCRIPT_JARS, STORAGE_JARS)
+                        .flatMap(List::stream)
+                        .toList()) {
             age(create(checkout.resolve(jar.replace("/launcher/", "/")), "by hand"), 10);
         }
 
@@ -220,7 +244,11 @@ class LauncherTest {
                         .formatted(
                                 String.join(" ", JARS),
                                 NODE_JARS.getFirst(),
-                                SCRIPT_JARS.getFirst()));
+                                SCRIPT_JARS.getFirst()
+                                        + " "
+                                        + STORAGE_JARS.get(0)
+                                        + " "
+                                        + STORAGE_JARS.get(1)));
 
         assertThat(run(Map.of(), "demo")).contains("logkv: compiling logkv-cli");
         for (String command : List.of("serve d", "demo --cluster", "serve --scripts", "get a")) {

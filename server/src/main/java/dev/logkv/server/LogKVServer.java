@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.http.HttpPort;
@@ -68,6 +69,7 @@ public final class LogKVServer implements AutoCloseable {
     private final Listener listener;
     private final CertificateWatch certificates;
     private final Compactions compactions;
+    private final Backups backups;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
 
@@ -119,6 +121,7 @@ public final class LogKVServer implements AutoCloseable {
                                     ? null
                                     : () -> scripts.createInterpreter(options.limits()));
             compactions = new Compactions(core.stores(), cluster);
+            backups = new Backups(options.backup(), core.stores(), cluster);
             listener =
                     SocketTransport.listen(
                             sockets,
@@ -170,7 +173,8 @@ public final class LogKVServer implements AutoCloseable {
                         listener::address,
                         options.ports().ioThreads(),
                         options.ports().settings(),
-                        compactions);
+                        compactions,
+                        backups);
         InetSocketAddress httpAddress = options.httpAddress();
         HttpPort port =
                 httpAddress == null
@@ -188,6 +192,7 @@ public final class LogKVServer implements AutoCloseable {
         if (options.hasShutdownCommand()) {
             core.shutdown().enable(() -> ended.complete(true));
         }
+        backups.start();
         core.start();
         certificates.start();
         listener.startAccepting();
@@ -411,6 +416,7 @@ public final class LogKVServer implements AutoCloseable {
         Optional.ofNullable(core).ifPresent(Core::close); // null if the start has failed early
         Optional.ofNullable(http).ifPresent(HttpPort::close);
 
+        Optional.ofNullable(backups).ifPresent(Backups::close);
         SERVED.remove(store);
     }
 }

@@ -1,6 +1,8 @@
 package dev.logkv.server;
 
+import dev.logkv.Backup;
 import dev.logkv.Compression;
+import dev.logkv.ContinuousBackup;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -11,6 +13,7 @@ import dev.logkv.server.client.Login;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.http.Access;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.lane.ShardThreads;
@@ -104,6 +107,10 @@ public final class ServerOptions {
         return stores.forEngine(store);
     }
 
+    Backups.@Nullable Target backup() {
+        return stores.backup();
+    }
+
     DiskBound newDiskBound() {
         return new DiskBound(stores.diskBytesMax(), stores.evictionPolicy());
     }
@@ -192,6 +199,7 @@ public final class ServerOptions {
         private int shardThreads =
                 ShardThreads.defaultCount(Runtime.getRuntime().availableProcessors());
         private boolean sync;
+        private Backups.@Nullable Target backup;
         private @Nullable Compression compression;
         private boolean verifyReads = true;
         private long diskBytesMax;
@@ -473,6 +481,17 @@ public final class ServerOptions {
         }
 
         /**
+         * Backs up the store {@linkplain Backup#start continuously}. In a cluster, each shard's
+         * leader does, so give every node the same repository.
+         */
+        public Builder backup(Backup repository, ContinuousBackup.Policy policy) {
+            backup =
+                    new Backups.Target(
+                            Objects.requireNonNull(repository), Objects.requireNonNull(policy));
+            return this;
+        }
+
+        /**
          * Sets whether clients may run Lua scripts. That loads native code, and needs {@code
          * logkv-lua} on the class path. Allow scripts only to trusted clients.
          */
@@ -683,7 +702,8 @@ public final class ServerOptions {
                             verifyReads,
                             scrubBytesPerSecond,
                             diskBytesMax,
-                            evictionPolicy),
+                            evictionPolicy,
+                            backup),
                     new UserOptions(password, aclFile, joinLogin),
                     new ClusterOptions(
                             shards,

@@ -4,6 +4,7 @@ import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,8 @@ record StoreOptions(
         boolean verifyReads,
         long scrubBytesPerSecond,
         long diskBytesMax,
-        EvictionPolicy evictionPolicy) {
+        EvictionPolicy evictionPolicy,
+        Backups.@Nullable Target backup) {
 
     /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);

@@ -11,6 +11,7 @@ import dev.logkv.server.command.Permission;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.connection.Transport;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.lane.LocalBackend;
@@ -75,7 +76,8 @@ class CoreTest {
                         () -> new InetSocketAddress(0),
                         1,
                         Map.of(),
-                        new Compactions(core.stores(), null)));
+                        new Compactions(core.stores(), null),
+                        new Backups(null, core.stores(), null)));
         Command set = core.commands().find(new byte[][] {Text.bytes("set")});
         core.commands()
                 .group(Group.STRING)

@@ -9,6 +9,8 @@ import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
+import dev.logkv.cli.option.BackupKeyArgument;
+import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.SizeConverter;
@@ -29,7 +31,7 @@ import picocli.CommandLine.ParentCommand;
         name = "backup",
         header = "Back up a store, which may be open.",
         description = {
-            "REPOSITORY is a directory that holds any number of backups of one store."
+            "REPOSITORY holds any number of backups of one store."
                     + " Backups are incremental: they share files, so each takes space only for"
                     + " new data.",
             "The whole store is read and verified, and corrupt files in REPOSITORY"
@@ -47,6 +49,7 @@ import picocli.CommandLine.ParentCommand;
             "Examples:",
             "  logkv backup data /mnt/backups",
             "  logkv backup data /mnt/backups --keep 30 --keep-log 2G",
+            "  logkv backup data s3://bucket/orders --backup-key-file backup.key",
             "  logkv backup data /mnt/backups --follow --every 1h --keep 48"
         })
 public final class BackupCommand implements Callable<Integer> {
@@ -60,8 +63,11 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "REPOSITORY",
-            description = "Backup directory: new, or with earlier backups of this store.")
-    private Path repository;
+            description =
+                    "Backup directory or s3://BUCKET/PREFIX: new, or with earlier backups of this store.")
+    private BackupLocation location;
+
+    @Mixin private BackupKeyArgument key;
 
     @Option(
             names = "--keep",
@@ -110,14 +116,17 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--follow already retains the log; omit --keep-log");
         }
         Path directory = store.existingDirectory();
-        return NodeLayout.isNode(directory) ? backUpNode(directory) : backUp(directory, repository);
+        Backup repository = key.open(location);
+        return NodeLayout.isNode(directory)
+                ? backUpNode(directory, repository)
+                : backUp(directory, repository);
     }
 
     /**
      * Backs up each shard into a repository of its own. A cluster's only shard continues the
      * backups of the store that founded it.
      */
-    private int backUpNode(Path node) {
+    private int backUpNode(Path node, Backup repository) {
         List<Integer> shards =
                 NodeLayout.shards(node).stream()
                         .filter(shard -> DiskStores.holdsStore(NodeLayout.store(node, shard)))
@@ -125,39 +134,48 @@ public final class BackupCommand implements Callable<Integer> {
         if (shards.isEmpty()) {
             throw CommandFailure.unusable("the cluster node in " + node + " holds no shard");
         }
-        List<Integer> earlier = NodeLayout.shards(repository);
+        List<Integer> earlier = repository.shards();
         if (shards.equals(List.of(0))
                 && earlier.isEmpty()
-                && NodeLayout.shardCount(NodeLayout.store(node, 0)) == 1) {
+                && ShardState.of(NodeLayout.store(node, 0)).hasAllSlots()) {
             return backUp(NodeLayout.store(node, 0), repository);
         }
         if (follow) {
             throw CommandFailure.usage(
-                    "--follow takes one shard, such as 'logkv backup %s %s --follow'"
+                    "--follow takes one shard, such as 'logkv backup %s %s --follow'; 'logkv serve --backup' follows all"
                             .formatted(
                                     NodeLayout.store(node, shards.getFirst()),
-                                    NodeLayout.shard(repository, shards.getFirst())));
+                                    repository.shard(shards.getFirst()).location()));
         }
         for (int shard : shards) {
-            backUp(NodeLayout.store(node, shard), NodeLayout.shard(repository, shard));
+            backUp(NodeLayout.store(node, shard), repository.shard(shard));
         }
         for (int shard : earlier) {
             if (!shards.contains(shard)) {
                 context.streams()
                         .say(
                                 ("this node no longer has shard %s, and a restore would use its old backups. Back it up on another node, then delete %s")
-                                        .formatted(shard, NodeLayout.shard(repository, shard)));
+                                        .formatted(shard, repository.shard(shard).location()));
             }
         }
         return ExitCodes.OK;
     }
 
-    private int backUp(Path directory, Path repository) {
-        Backup backup = adopt ? Backup.in(repository).adopting() : Backup.in(repository);
+    private int backUp(Path directory, Backup repository) {
+        Backup backup = adopt ? repository.adopting() : repository;
+        if (repository.cluster().isPresent()) {
+            throw CommandFailure.usage(
+                    repository.location()
+                            + " has the continuous backups of a cluster; use another repository");
+        }
         var staleness = new StaleReplica(directory, context.streams());
         staleness.check();
         if (follow) {
-            return new ContinuousBackup(context.streams(), backup, repository, staleness)
+            return new FollowRun(
+                            context.streams(),
+                            backup,
+                            staleness,
+                            NodeLayout.isNode(store.directory()))
                     .run(
                             directory,
                             every == null ? EVERY : every,
@@ -174,7 +192,7 @@ public final class BackupCommand implements Callable<Integer> {
                         "backup",
                         progress -> backup.withProgress(progress).create(directory));
         if (!quiet.isSet()) {
-            out.line(BackupText.summary(made, repository));
+            out.line(BackupText.summary(made, repository.location()));
         }
         if (keep != null) {
             Backup.Pruned pruned = backup.prune(keep);

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Messages that several backup commands print. */
-final class BackupText {
+public final class BackupText {
 
     private BackupText() {}
 
@@ -40,8 +40,19 @@ final class BackupText {
                         newest.number());
     }
 
+    /** Returns the summary line of a restore. */
+    public static String summary(Backup.Restored restored, Path store) {
+        return "restored to %s in %s: %s, up to sequence number %s, as of %s"
+                .formatted(
+                        store,
+                        Humanize.time(restored.duration().toNanos()),
+                        Humanize.bytes(restored.bytes()),
+                        restored.sequence(),
+                        restored.time());
+    }
+
     /** Returns the summary line of a new backup. */
-    static String summary(Backup.Created made, Path repository) {
+    static String summary(Backup.Created made, String repository) {
         return "backup %s in %s: %s new, %s shared, in %s; up to sequence number %s, as of %s"
                 .formatted(
                         made.number(),

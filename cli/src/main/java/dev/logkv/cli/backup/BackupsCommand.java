@@ -3,18 +3,19 @@ package dev.logkv.cli.backup;
 import dev.logkv.Backup;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
-import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
-import java.nio.file.Path;
+import dev.logkv.cli.option.BackupKeyArgument;
+import dev.logkv.cli.option.BackupLocation;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -42,8 +43,13 @@ public final class BackupsCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
 
-    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Backup directory.")
-    private Path repository;
+    @Parameters(
+            index = "0",
+            paramLabel = "REPOSITORY",
+            description = "Backup directory or s3://BUCKET/PREFIX.")
+    private BackupLocation location;
+
+    @Mixin private BackupKeyArgument key;
 
     @Option(names = "--verify", description = "Read and verify all files.")
     private boolean verify;
@@ -55,22 +61,30 @@ public final class BackupsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Integer> shards = NodeLayout.shards(repository);
+        Backup repository = key.open(location);
+        List<Integer> shards = repository.shards();
         if (shards.isEmpty()) {
             return list(repository);
         }
-        int exitCode = ExitCodes.OK;
+        // A script expects one object per shard.
+        int exitCode = json || repository.isEmpty() ? ExitCodes.OK : list(repository);
         for (int shard : shards) {
             if (!json) {
                 context.streams().out().line("shard " + shard);
             }
-            exitCode = Math.max(exitCode, list(NodeLayout.shard(repository, shard)));
+            if (repository.shard(shard).isEmpty()) {
+                context.streams().out().flush();
+                context.streams()
+                        .say("there are no backups in " + repository.shard(shard).location());
+                exitCode = Math.max(exitCode, ExitCodes.USAGE);
+            } else {
+                exitCode = Math.max(exitCode, list(repository.shard(shard)));
+            }
         }
         return exitCode;
     }
 
-    private int list(Path directory) {
-        Backup backup = Backup.in(directory);
+    private int list(Backup backup) {
         Backup.Listing listing = backup.list();
         Backup.Verified verified =
                 verify

@@ -9,13 +9,15 @@ import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
-import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.option.BackupKeyArgument;
+import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.TimeConverter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -30,8 +32,8 @@ import picocli.CommandLine.ParentCommand;
         name = "restore",
         header = "Restore a store from a backup, or to a point in time.",
         description = {
-            "By default, the newest backup is restored. All needed files are read and"
-                    + " verified before the store is written. If the command fails, TARGET is"
+            "By default, the newest backup is restored. Every file is"
+                    + " verified as it is copied. If the command fails, TARGET is"
                     + " unchanged. If it is interrupted, run it again.",
             "'logkv backups' lists the points in time that can be restored. A"
                     + " restored store continues on a new timeline, so one point in time can"
@@ -53,8 +55,13 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
 
-    @Parameters(index = "0", paramLabel = "REPOSITORY", description = "Backup directory.")
-    private Path repository;
+    @Parameters(
+            index = "0",
+            paramLabel = "REPOSITORY",
+            description = "Backup directory or s3://BUCKET/PREFIX.")
+    private BackupLocation location;
+
+    @Mixin private BackupKeyArgument key;
 
     @Parameters(
             index = "1",
@@ -102,24 +109,51 @@ public final class RestoreCommand implements Callable<Integer> {
         if (line != null && (moment == null || moment.backup != null)) {
             throw CommandFailure.usage("--line needs --until or --sequence");
         }
-        List<Integer> shards = NodeLayout.shards(repository);
+        Backup repository = key.open(location);
+        Instant time = moment == null ? null : moment.time;
+        boolean isNumbered = line != null || (moment != null && time == null);
+        List<Integer> shards = ClusterRestore.shardsOf(repository, time);
         if (shards.isEmpty()) {
             restore(repository, target);
+        } else if (isNumbered) {
+            throw CommandFailure.usage(
+                    "each shard has its own numbers; restore one, such as 'logkv restore %s %s'"
+                            .formatted(
+                                    repository.shard(shards.getFirst()).location(),
+                                    NodeLayout.store(target, shards.getFirst())));
+        } else if (repository.shard(shards.getFirst()).cluster().isPresent()) {
+            restoreCluster(repository, time);
         } else {
-            restoreShards(shards);
+            restoreShards(repository, shards);
         }
         return ExitCodes.OK;
     }
 
-    /** Skips the shards that the target has, from an interrupted run or another node's backups. */
-    private void restoreShards(List<Integer> shards) {
-        if (line != null || (moment != null && moment.time == null)) {
-            throw CommandFailure.usage(
-                    "each shard has its own numbers; restore one, such as 'logkv restore %s %s'"
-                            .formatted(
-                                    NodeLayout.shard(repository, shards.getFirst()),
-                                    NodeLayout.store(target, shards.getFirst())));
+    private void restoreCluster(Backup repository, @Nullable Instant time) {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try {
+            List<String> lines =
+                    ProgressTask.of(
+                            context.streams(),
+                            "restore",
+                            progress ->
+                                    new ClusterRestore(
+                                                    repository.withProgress(progress),
+                                                    target,
+                                                    time,
+                                                    warnings::add)
+                                            .run());
+            if (!quiet.isSet()) {
+                lines.forEach(context.streams().out()::line);
+            }
+            context.streams().out().flush();
+        } finally {
+            warnings.forEach(warning -> context.streams().say("warning: " + warning));
         }
+    }
+
+    /** Skips the shards that the target has, from an interrupted run or another node's backups. */
+    private void restoreShards(Backup repository, List<Integer> shards) {
         List<Integer> kept =
                 shards.stream()
                         .filter(
@@ -137,38 +171,28 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         for (int shard : shards) {
             if (!kept.contains(shard)) {
-                restore(NodeLayout.shard(repository, shard), NodeLayout.store(target, shard));
+                restore(repository.shard(shard), NodeLayout.store(target, shard));
             }
         }
     }
 
-    private void restore(Path source, Path store) {
+    private void restore(Backup source, Path store) {
         NodeLayout.checkWritable(store);
         Backup.Restored restored =
                 ProgressTask.of(
                         context.streams(),
                         "restore",
-                        progress -> restore(Backup.in(source).withProgress(progress), store));
+                        progress -> restorePoint(source.withProgress(progress), store));
         if (!quiet.isSet()) {
-            context.streams().out().line(words(restored));
+            context.streams().out().line(BackupText.summary(restored, restored.store()));
         }
         context.streams().out().flush();
-        Backup.Listing listing = Backup.in(source).list();
+        Backup.Listing listing = source.list();
         if (moment == null) {
             BackupText.warning(listing).ifPresent(context.streams()::say);
         } else if (line == null && moment.sequence != null) {
             tellOtherLines(listing, restored, moment.sequence);
         }
-    }
-
-    private static String words(Backup.Restored restored) {
-        return "restored to %s in %s: %s, up to sequence number %s, as of %s"
-                .formatted(
-                        restored.store(),
-                        Humanize.time(restored.duration().toNanos()),
-                        Humanize.bytes(restored.bytes()),
-                        restored.sequence(),
-                        restored.time());
     }
 
     /**
@@ -201,7 +225,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Backup.Restored restore(Backup all, Path store) {
+    private Backup.Restored restorePoint(Backup all, Path store) {
         Backup backup = line == null ? all : all.inLine(line);
         if (moment == null) {
             return backup.restore(store);

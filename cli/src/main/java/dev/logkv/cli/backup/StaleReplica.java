@@ -1,5 +1,7 @@
 package dev.logkv.cli.backup;
 
+import dev.logkv.LogKVException;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.console.Streams;
 import java.io.IOException;
@@ -25,6 +27,8 @@ final class StaleReplica {
     private final Path store;
     private final Streams streams;
     private boolean hasWarned;
+    private int endSlot = ShardState.SLOTS;
+    private Instant slotsChecked = Instant.EPOCH;
 
     StaleReplica(Path store, Streams streams) {
         this.store = store.toAbsolutePath().normalize();
@@ -42,17 +46,58 @@ final class StaleReplica {
         hasWarned = problem != null;
     }
 
+    /**
+     * Warns once each time that a followed replica has fewer slots. It opens the store, and so does
+     * nothing on most calls.
+     *
+     * @param isNewBackup whether to check in any case
+     * @param needsAllSlots whether to fail instead, before the last complete backup is pruned
+     */
+    void checkSlots(boolean isNewBackup, boolean needsAllSlots) {
+        if ((!isNewBackup
+                        && Duration.between(slotsChecked, Instant.now()).abs().compareTo(AGE_MAX)
+                                < 0)
+                || !isReplica()) {
+            return;
+        }
+        slotsChecked = Instant.now();
+        try {
+            ShardState state = ShardState.of(store);
+            if (needsAllSlots && !state.hasAllSlots()) {
+                throw CommandFailure.unusable(
+                        "the cluster's only shard was split at %s, so only earlier points in time have all keys. Back up all shards with 'logkv serve --backup'"
+                                .formatted(state.split()));
+            }
+            if (state.split() != null && state.endSlot() < endSlot) {
+                streams.say(
+                        "warning: the shard in %s was split, so this backup covers only the slots %s. Back up the new shard too, or the whole cluster with 'logkv serve --backup'"
+                                .formatted(store, state.slots()));
+            }
+            endSlot = state.endSlot();
+        } catch (LogKVException | IllegalArgumentException replaced) {
+            // The backup itself reports a store that stays unreadable.
+        }
+    }
+
+    private Path node() {
+        return store.resolve("../../..").normalize();
+    }
+
+    private boolean isReplica() {
+        return store.endsWith("store")
+                && store.startsWith(node().resolve("shards"))
+                && NodeLayout.isNode(node());
+    }
+
     private @Nullable String problem() {
-        Path node = store.resolve("../../..").normalize();
-        if (!store.endsWith("store")
-                || !store.startsWith(node.resolve("shards"))
-                || !NodeLayout.isNode(node)) {
+        if (!isReplica()) {
             return null;
         }
         String progress;
         try {
             progress =
-                    Files.readString(node.resolve("node", "progress"), StandardCharsets.ISO_8859_1);
+                    Files.readString(
+                            node().resolve("node", "progress"), StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException _) {
             return null; // the node runs an earlier release
         } catch (IOException e) {

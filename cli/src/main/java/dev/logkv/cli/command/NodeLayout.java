@@ -1,12 +1,8 @@
 package dev.logkv.cli.command;
 
-import dev.logkv.Bucket;
-import dev.logkv.LogKV;
 import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,9 +14,6 @@ import java.util.stream.Stream;
  */
 public final class NodeLayout {
     private static final String SHARDS = "shards";
-
-    /** In the applied record, the number of shards follows a version, a UUID and an int. */
-    private static final int SHARD_COUNT_OFFSET = 21;
 
     private NodeLayout() {}
 
@@ -73,16 +66,6 @@ public final class NodeLayout {
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns the number of shards in a replica's cluster, or 1 for any other store. */
-    public static int shardCount(Path store) {
-        try (LogKV db = LogKV.openReadOnly(store)) {
-            Bucket state = db.findBucket("cluster.state");
-            byte[] applied =
-                    state == null ? null : state.get("applied".getBytes(StandardCharsets.UTF_8));
-            return applied == null ? 1 : ByteBuffer.wrap(applied).getInt(SHARD_COUNT_OFFSET);
         }
     }
 

@@ -28,6 +28,13 @@ public final class PathConverter implements ITypeConverter<Path> {
     public static void register(CommandLine command, UnaryOperator<String> expansion) {
         var paths = new PathConverter(expansion);
         command.registerConverter(Path.class, paths)
+                .registerConverter(
+                        BackupLocation.class,
+                        text ->
+                                new BackupLocation(
+                                        text.contains("://")
+                                                ? text
+                                                : paths.convert(text).toString()))
                 .registerConverter(InputFile.class, text -> new InputFile(paths.convert(text)));
     }
 

@@ -174,6 +174,8 @@ final class ServeArguments {
                             + " Egx. Default: none.")
     String notifications = "";
 
+    @Mixin BackupArguments backup = new BackupArguments();
+
     @Mixin ScriptArguments scripts = new ScriptArguments();
 
     @Mixin NodeArguments node = new NodeArguments();

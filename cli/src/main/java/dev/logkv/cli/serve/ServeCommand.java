@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             "  logkv serve data",
             "  logkv serve data --port 6380 --sync --http-port 9121",
             "  logkv serve data --bind 0.0.0.0 --password-file password.txt",
+            "  logkv serve data --backup s3://bucket/orders --restore-if-empty",
             "  LOGKV_JAVA_OPTIONS=-Xmx2g logkv serve data",
             "  logkv serve node1 --port 7001 --cluster-peers \\",
             "      127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"

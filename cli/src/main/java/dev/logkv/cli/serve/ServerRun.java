@@ -63,6 +63,10 @@ final class ServerRun {
         }
         ServerSettings settings =
                 ServerSettings.of(given, isMember, context.streams(), ServerLog::warn);
+        if (given.backup.restores) {
+            StartupRestore.run(
+                    given.backup.repository().orElseThrow(), store.directory(), given.node);
+        }
         var run = new ServerRun(given, store, settings, stop);
         if (isMember || given.node.foundsOrJoins()) {
             run.serveNode();
@@ -150,6 +154,12 @@ final class ServerRun {
     }
 
     private void reportReady(LogKVServer server) {
+        given.backup
+                .repository()
+                .ifPresent(
+                        repository ->
+                                ServerLog.info(
+                                        "backing up continuously to " + repository.location()));
         if (given.unixSocket != null) {
             ServerLog.info("Unix socket at " + given.unixSocket.toAbsolutePath());
         }

@@ -108,6 +108,9 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             throw CommandFailure.usage("--notify-keyspace-events: " + e.getMessage());
         }
         options.shutdownCommand(true);
+        given.backup
+                .repository()
+                .ifPresent(repository -> options.backup(repository, given.backup.policy()));
         addScripts(given.scripts, options);
         NodeOptions.add(given.node, bind, isMember, password, streams, options);
         String protection =

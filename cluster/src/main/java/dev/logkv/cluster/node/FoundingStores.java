@@ -89,7 +89,8 @@ final class FoundingStores {
                 : Placement.settingsOf(divide(extents.stream().map(Extent::slots).toList()));
     }
 
-    private static List<SlotRange> divide(List<SlotRange> stored) {
+    private static List<SlotRange> divide(List<SlotRange> all) {
+        List<SlotRange> stored = all.stream().map(slots -> withoutLaterStates(slots, all)).toList();
         var starts = new TreeSet<>(List.of(Topology.SLOTS));
         for (SlotRange slots : stored) {
             if (!starts.add(slots.first())) {
@@ -106,6 +107,20 @@ final class FoundingStores {
             divided.add(new SlotRange(slots.first(), end - 1));
         }
         return divided;
+    }
+
+    /** A shard's store from before a split can stand in for the half that it has given away. */
+    private static SlotRange withoutLaterStates(SlotRange slots, List<SlotRange> all) {
+        return new SlotRange(
+                all.stream()
+                        .filter(
+                                other ->
+                                        other.first() == slots.first()
+                                                && other.last() < slots.last())
+                        .mapToInt(other -> other.last() + 1)
+                        .max()
+                        .orElse(slots.first()),
+                slots.last());
     }
 
     private static void checkNoGap(int from, int to) {

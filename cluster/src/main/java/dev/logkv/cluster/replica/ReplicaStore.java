@@ -9,6 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.base.UnusableException;
@@ -55,6 +56,7 @@ public final class ReplicaStore implements AutoCloseable {
     private static final byte[] APPLIED_KEY = key("applied");
     private static final byte[] CONFIGURATION_KEY = key("configuration");
     private static final byte[] PLACEMENT_KEY = key("placement");
+    private static final byte[] SPLIT_KEY = key("split");
     private static final byte[] LEFTOVERS_KEY = key(Leftovers.KEY);
 
     /** An upper bound of the sequence numbers that the creation of a bucket takes. */
@@ -282,7 +284,13 @@ public final class ReplicaStore implements AutoCloseable {
                 change(
                         applied.accepting(logged, split.round().millis()).with(kept),
                         split.round().changes(),
-                        batch -> batch.put(state, LEFTOVERS_KEY, Leftovers.DATA.encode()));
+                        batch -> {
+                            batch.put(state, LEFTOVERS_KEY, Leftovers.DATA.encode());
+                            batch.put(
+                                    state,
+                                    SPLIT_KEY,
+                                    new Encoder().putLong(split.round().millis()).toBytes());
+                        });
             }
             case Entry.Rewind rewind when applied.matches(rewind.basis(), logged.term()) ->
                     rewind(applied.accepting(logged, rewind.millis()));

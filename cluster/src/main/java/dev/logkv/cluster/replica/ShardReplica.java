@@ -108,6 +108,12 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
+    public long appliedTerm() {
+        Applied applied = store.applied();
+        return ((long) applied.shard().generation() << 40) + applied.term(); // terms restart
+    }
+
+    @Override
     public SlotRange slots() {
         return store.applied().slots();
     }

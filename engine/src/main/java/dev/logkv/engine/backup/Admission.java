@@ -75,8 +75,49 @@ final class Admission {
         return admitted(contents.nextNumber(), false, List.of());
     }
 
+    /** Admits the current state of a store; see {@link #decide}. */
+    static Admitted of(
+            RepositoryPaths places, Path store, RepositoryListing contents, long nowMillis)
+            throws IOException {
+        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
+            return new Admission(places, store, state, contents).decide();
+        }
+    }
+
+    /**
+     * Checks that the store may adopt the repository without an operator: it continues the newest
+     * backup, or has replaced that backup's store. Otherwise a machine that comes back would make
+     * its stale data the newest.
+     */
+    void checkSuccessor() throws IOException {
+        checkRelated();
+        if (places.isAdopting() || contents.backups().isEmpty()) {
+            return;
+        }
+        StoredBackup newest = contents.backups().getLast();
+        if (Continuity.of(newest, state) != Continuity.BROKEN) {
+            decide(); // refuses a copy beside its original
+            return;
+        }
+        boolean isRestoredLater =
+                StoreIds.restoredMillis(state.branch()).orElse(0)
+                        > StoreIds.restoredMillis(newest.version().branch()).orElse(0);
+        boolean isRepaired =
+                !newest.storeId().equals(state.storeId())
+                        && newest.lineage().location().isSamePlace(location);
+        if (!(isRestoredLater || isRepaired)
+                || contents.backups().stream().anyMatch(backup -> backup.isOf(state))) {
+            throw new IllegalArgumentException(
+                    "%s does not continue the newest backup in %s, which is of %s. Restore that backup, or if this store is the right one, back it up once with --adopt (Backup.adopting)"
+                            .formatted(
+                                    store,
+                                    places.site().text(),
+                                    newest.lineage().location().text()));
+        }
+    }
+
     private void checkRelated() {
-        if (contents.backups().isEmpty()) {
+        if (contents.backups().isEmpty() || places.leader() != null) {
             return;
         }
         UUID known = contents.backups().getLast().storeId();
@@ -84,7 +125,7 @@ final class Admission {
             throw new IllegalArgumentException(
                     ("%s has backups of another store, %s, but %s has the id %s: use"
                                     + " another directory")
-                            .formatted(places.path(), known, store, state.storeId()));
+                            .formatted(places.site().text(), known, store, state.storeId()));
         }
     }
 
@@ -151,7 +192,7 @@ final class Admission {
                     ("%s has backups of another store, %s, and %s is a copy of it: use another"
                                     + " directory. If the copy replaces that store, back it up once with"
                                     + " --adopt (Backup.adopting)")
-                            .formatted(places.path(), original.path(), store));
+                            .formatted(places.site().text(), original.path(), store));
         }
     }
 
@@ -162,7 +203,9 @@ final class Admission {
                         .filter(backup -> backup.isOf(state))
                         .findFirst()
                         .orElse(null);
-        if (previous != null && Continuity.of(previous, state) == Continuity.BROKEN) {
+        if (previous != null
+                && (hasLedBefore(previous)
+                        || Continuity.of(previous, state) == Continuity.BROKEN)) {
             previous = null;
         }
         Lineage.Fork fork = previous == null ? newFork() : contents.timeline(previous).fork();
@@ -173,9 +216,16 @@ final class Admission {
                 new Lineage(location, series, isAdopting, fork, line, isHostFixed), previous);
     }
 
+    /** A replica that leads again starts a new timeline, so that only one is in use at any time. */
+    private boolean hasLedBefore(StoredBackup previous) {
+        return places.leader() != null
+                && previous.number() != contents.backups().getLast().number();
+    }
+
     private Lineage.Fork newFork() {
         OptionalLong restored = StoreIds.restoredMillis(state.branch());
         return restored.isPresent()
+                        && places.leader() == null
                         && contents.backups().stream().noneMatch(backup -> backup.isOf(state))
                 ? new Lineage.Fork(contents.nextNumber(), restored.getAsLong(), true)
                 : Lineage.Fork.after(contents.nextNumber(), contents.backups());

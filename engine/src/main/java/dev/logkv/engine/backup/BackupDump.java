@@ -23,7 +23,7 @@ public final class BackupDump {
      * @throws IOException if the file cannot be read or the output cannot be written
      */
     public static void dump(StoreFile file, Appendable out) throws IOException {
-        byte[] bytes = RepositoryListing.content(file);
+        byte[] bytes = ByteSource.of(file).read(0, Math.toIntExact(file.size()));
         MemorySegment header = MemorySegment.ofArray(bytes);
         long number = bytes.length < Envelope.BYTES ? 0 : Envelope.fileNumber(header);
         StoredBackup backup = BackupFormat.read(bytes, number);
@@ -70,5 +70,8 @@ public final class BackupDump {
     private static void line(StoredFile stored, DumpText text) throws IOException {
         text.line(
                 "  %s, %,d bytes, checksum %08x", stored.name(), stored.bytes(), stored.checksum());
+        for (Chunk chunk : stored.chunks()) {
+            text.line("    chunk %s, %,d bytes", chunk.name(stored.name()), chunk.bytes());
+        }
     }
 }

@@ -3,43 +3,53 @@ package dev.logkv.engine.backup;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.log.retention.Hold;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A continuous backup. It makes a new backup at a fixed interval, and in between extends the latest
- * one with the store's log. It holds the repository's lock until it is closed. Engine threads only;
- * not thread-safe.
+ * The steps of a continuous backup: making a new backup, and extending the latest one with the
+ * store's log. The log is also copied while a new backup is being made. The caller decides when
+ * each step is due. Engine threads only; not thread-safe.
  */
 final class BackupFollower implements AutoCloseable {
 
-    /** The interval at which the log is copied while files are being compared, in milliseconds. */
-    private static final long COPY_MILLIS = 1_000;
+    /** The interval at which the log is copied, in milliseconds. */
+    static final long COPY_MILLIS = 1_000;
 
     /** Warnings from new backups; the caller logs and clears them between rounds. */
     final List<String> warnings = new ArrayList<>();
 
+    /**
+     * How far the repository reaches.
+     *
+     * @param millis the time up to which it has all writes
+     */
+    record Reach(StoredBackup backup, long millis) {}
+
     private final RepositoryPaths places;
     private final InstantSource clock;
     private final Path store;
-    private final Directory repository;
+    private final Repository repository;
     private final LogHold hold;
-    private final Duration every;
-    private final int keep;
+    private final long heldBytes;
+
+    /** Null if the latest backup cannot be extended. */
     private @Nullable LogTail tail;
-    private @Nullable StoredBackup backup;
-    private long dueMillis = Long.MIN_VALUE;
+
+    private volatile @Nullable Reach reach;
+
+    /** The files that this follower has compared with the store's. */
+    private List<StoredFile> compared = List.of();
+
     private long newBytes;
     private long sharedBytes;
     private Duration duration = Duration.ZERO;
@@ -47,97 +57,134 @@ final class BackupFollower implements AutoCloseable {
     /** The segment that the hold was last moved to. */
     private long heldSegment;
 
-    /** When the log was last copied during a comparison. */
+    /** When the log was last copied. */
     private long copiedMillis;
 
-    /** Whether tailing the log has failed, so that the next backup cannot rely on it. */
-    private boolean isTailLost;
-
-    private BackupFollower(
+    /**
+     * Claims a repository that has admitted the store, and places a hold on the store's log.
+     *
+     * @param repository is closed with this object, but not if this throws
+     */
+    BackupFollower(
             RepositoryPaths places,
             InstantSource clock,
             Path store,
-            Directory repository,
-            Duration every,
-            int keep)
+            Repository repository,
+            long heldBytes)
             throws IOException {
         this.places = places;
         this.clock = clock;
         this.store = store;
         this.repository = repository;
         this.hold = places.hold(store);
-        this.every = every;
-        this.keep = keep;
+        this.heldBytes = heldBytes;
+        hold.begin(heldBytes, clock.millis());
+        repository.claim(places.leader());
     }
 
-    /** Locks the repository, and places a hold on the store's log. */
-    static BackupFollower begin(
-            RepositoryPaths places, InstantSource clock, Path store, Duration every, int keep)
-            throws IOException {
-        places.checkSource(store);
-        Directory repository = places.openLocked();
-        try {
-            BackupFollower following =
-                    new BackupFollower(places, clock, store, repository, every, keep);
-            following.checkStore(clock.millis());
-            following.hold.begin(Math.max(following.hold.bytes(), Hold.BYTES_MAX), clock.millis());
-            return following;
-        } catch (Throwable failure) {
-            Cleanup.after(failure, repository::close);
-            throw failure;
+    /** Returns null before the first commit. Any thread may call this. */
+    @Nullable Reach reach() {
+        return reach;
+    }
+
+    /** Returns the bytes written to the repository. Any thread may call this. */
+    long writtenBytes() {
+        return repository.objects().writtenBytes();
+    }
+
+    /** Returns whether {@link #extend} may succeed. */
+    boolean isTailing() {
+        return tail != null;
+    }
+
+    /**
+     * Continues from the repository's newest backup if the store's log does, after a failure or a
+     * restart. Another writer's backup stays as it is, and an extra one with the same tables grows
+     * instead.
+     */
+    void resume() throws IOException {
+        closeTail();
+        RepositoryListing contents = repository.reload();
+        Admission.Admitted admitted = Admission.of(places, store, contents, clock.millis());
+        StoredBackup previous = admitted.previous();
+        if (previous == null || !previous.files().equals(compared)) {
+            compared = List.of();
+        }
+        if (previous != null
+                && previous.number() + 1 == contents.nextNumber()
+                && previous.references()
+                        .allMatch(
+                                file ->
+                                        repository
+                                                .objects()
+                                                .present()
+                                                .containsAll(file.objects()))) {
+            try {
+                tail =
+                        LogTail.open(
+                                places.fileSystem(),
+                                store,
+                                repository,
+                                reach != null
+                                        ? previous
+                                        : previous.asExtra(
+                                                contents.nextNumber(), admitted.lineage()));
+            } catch (LogKVException.Corruption unreadable) {
+                // A new backup will show whether this is more than a gap.
+            }
         }
     }
 
     /**
-     * Copies new log records, or makes a new backup if one is due or the log has a gap.
+     * Extends the latest backup with new log records.
      *
-     * @param listener receives the progress of a new backup
+     * @param isLast see {@link LogTail#copy}
+     * @return false if that takes a new backup
      */
-    Backup.Created round(ProgressListener listener) throws IOException {
-        long now = clock.millis();
-        dueMillis = Math.min(dueMillis, now + every.toMillis()); // the clock may have been set back
-        StoredBackup made = now >= dueMillis ? null : grown(now);
-        if (made == null) {
-            made = next(now, listener);
-        }
-        advanceTo(made, now);
-        return created(made);
-    }
-
-    private void advanceTo(StoredBackup made, long now) throws IOException {
-        if (made.end().segment() != heldSegment) {
-            hold.release(made, now);
-            heldSegment = made.end().segment();
-        }
-        backup = made;
-    }
-
-    /** Extends the current backup with new log records; returns null if it cannot be extended. */
-    private @Nullable StoredBackup grown(long now) throws IOException {
+    boolean extend(boolean isLast) throws IOException {
         LogTail present = tail;
-        if (present == null || isTailLost) {
-            return null;
+        if (present == null) {
+            return false;
         }
         long before = present.newBytes();
+        long began = clock.millis();
+        StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
-            StoredBackup longer = present.copy(now);
-            newBytes += present.newBytes() - before;
-            return longer;
+            longer = present.copy(began, isLast);
+        } catch (ObjectStore.Failure outage) {
+            Cleanup.after(outage, this::closeTail); // it has read what it could not copy
+            throw outage;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
-            isTailLost = true;
-            return null; // a new backup will show whether this is more than a gap
+            closeTail();
+            return false; // a new backup will show whether this is more than a gap
         }
+        copiedMillis = clock.millis();
+        newBytes += present.newBytes() - before;
+        advanceTo(longer, present.completeMillis());
+        return true;
     }
 
-    private StoredBackup next(long now, ProgressListener listener) throws IOException {
+    /**
+     * Makes a new backup.
+     *
+     * @param isExtra see {@link StoredBackup#isExtra}
+     * @param isThorough whether to read the files of the last backup again, if the repository is a
+     *     directory
+     */
+    void backUp(boolean isExtra, boolean isThorough, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
-        Map<String, StoredFile> verified = verifyFiles(now, listener);
-        if (hold.bytes() == 0) { // the store was replaced by a copy, which has no holds
-            checkStore(now); // or by an unrelated store, which must not be modified
-            hold.begin(Hold.BYTES_MAX, now);
+        copiedMillis = clock.millis();
+        if (reach != null) {
+            repository.reload();
+            repository.objects().refresh(new Progress(copying(listener), 0));
         }
-        boolean isExtra = now < dueMillis;
+        if (hold.bytes() == 0) {
+            // The store was replaced by a copy, or by an unrelated store that must not be modified.
+            Admission.of(places, store, repository.contents(), clock.millis());
+            hold.begin(heldBytes, clock.millis());
+        }
+        boolean rereads = isThorough && repository.objects().isLocal();
         BackupWriter.Written written =
                 BackupWriter.backUp(
                         places,
@@ -145,69 +192,71 @@ final class BackupFollower implements AutoCloseable {
                         repository,
                         clock.millis(),
                         isExtra,
-                        () -> isSameStore() ? verified : Map.of(),
-                        listener);
+                        () -> isSameStore() && !rereads ? compared : List.of(),
+                        copying(listener));
         closeTail();
+        compared = written.backup().files();
         warnings.addAll(written.warnings());
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
-        Sweep.prune(repository, keep);
-        // Reread it: pruning may have removed the parts that connected it to deleted backups.
-        StoredBackup made = RepositoryListing.of(repository).backups().getLast();
-        if (!isExtra) {
-            dueMillis = now + every.toMillis();
-        }
-        tail = LogTail.open(places.fileSystem(), store, repository, made);
-        return made;
+        advanceTo(written.backup(), written.backup().madeMillis());
     }
 
     /**
-     * Compares the shared files. This reads the whole store, so it keeps copying the log meanwhile.
+     * Prunes like {@link Sweep#prune}, and then tails the log from the latest backup. It must
+     * follow each new backup.
      */
-    private Map<String, StoredFile> verifyFiles(long now, ProgressListener listener) {
-        LogTail present = tail;
-        if (present == null || isTailLost) {
-            return Map.of();
-        }
-        copiedMillis = now;
-        try {
-            return present.verifyFiles(
-                    (done, total) -> {
-                        listener.progress(done, total);
-                        copyIfDue();
-                    });
-        } catch (IOException | LogKVException.Corruption unreadable) {
-            return Map.of(); // the backup rereads the files and reports any problem
-        }
+    void prune(int keep, long sinceMillis, ProgressListener listener) throws IOException {
+        closeTail();
+        Sweep.prune(repository, keep, sinceMillis);
+        // Pruning may have removed the parts that connected it to deleted backups.
+        tail =
+                LogTail.open(
+                        places.fileSystem(),
+                        store,
+                        repository,
+                        repository.contents().backups().getLast());
+        repository.deleteDiscarded(new Progress(copying(listener), 0));
     }
 
-    private void copyIfDue() {
-        long now = clock.millis();
-        if (Math.abs(now - copiedMillis) >= COPY_MILLIS) {
-            try {
-                StoredBackup longer = grown(now);
-                if (longer != null) {
-                    advanceTo(longer, now);
+    /**
+     * Returns a listener that also copies the log when that is due, and may throw an {@link
+     * UncheckedIOException}.
+     */
+    private ProgressListener copying(ProgressListener listener) {
+        return (done, total) -> {
+            listener.progress(done, total);
+            if (Math.abs(clock.millis() - copiedMillis) >= COPY_MILLIS) {
+                try {
+                    extend(false);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
                 }
-            } catch (IOException holdNotMoved) {
-                // The end of the round moves the hold, or fails.
             }
-            copiedMillis = clock.millis();
+        };
+    }
+
+    private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
+        reach = new Reach(made, completeMillis);
+        if (made.end().segment() != heldSegment) {
+            hold.release(made, clock.millis());
+            heldSegment = made.end().segment();
         }
     }
 
     private boolean isSameStore() {
-        return tail != null && !isTailLost && tail.isStoreAt(places.fileSystem(), store);
+        return tail != null && tail.isStoreAt(places.fileSystem(), store);
     }
 
-    private void checkStore(long now) throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, now)) {
-            new Admission(places, store, state, RepositoryListing.of(repository)).decide();
-        }
+    /** Returns the latest backup, which must exist. */
+    StoredBackup latest() {
+        return Objects.requireNonNull(reach).backup;
     }
 
-    private Backup.Created created(StoredBackup made) {
+    /** Describes the {@link #latest} backup. */
+    Backup.Created created() {
+        StoredBackup made = latest();
         return new Backup.Created(
                 made.number(),
                 made.sequence(),
@@ -220,20 +269,18 @@ final class BackupFollower implements AutoCloseable {
     private void closeTail() throws IOException {
         LogTail open = tail;
         tail = null;
-        isTailLost = false;
         if (open != null) {
             open.close();
         }
     }
 
-    /** Releases the hold on the log that was copied, and unlocks the repository. */
+    /** Releases the hold on the log that was copied, and the repository. */
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
-        StoredBackup last = backup;
         cleanup.run(this::closeTail);
-        if (last != null) {
-            cleanup.run(() -> hold.release(last, clock.millis()));
+        if (reach != null) {
+            cleanup.run(() -> hold.release(latest(), clock.millis()));
         }
         cleanup.run(repository::close);
         cleanup.finish();

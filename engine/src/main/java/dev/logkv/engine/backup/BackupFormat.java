@@ -30,7 +30,7 @@ final class BackupFormat {
     static final int HEADER_BYTES = 92;
 
     /** The format version of new backups, and the newest that this release reads. */
-    static final short VERSION = 2;
+    static final short VERSION = 3;
 
     // Flags of version 2. On disk: never renumber.
     private static final int EXTRA = 1;
@@ -60,29 +60,29 @@ final class BackupFormat {
 
     private BackupFormat() {}
 
-    /** Encodes a backup. A backup that was read in format version 1 stays in that version. */
+    /** Encodes a backup. A backup without chunks stays in format version 1 or 2. */
     static byte[] toBytes(StoredBackup backup) {
         byte[] version = VersionFormat.toBytes(backup.version());
         boolean hasLineage = backup.lineage().location().isKnown();
         byte[] lineage = hasLineage ? lineageBytes(backup) : new byte[0];
-        int length = HEADER_BYTES + version.length + lineage.length;
-        for (StoredFile file : backup.files()) {
-            length += FILE_ENTRY_BYTES + file.name().length();
-        }
-        for (StoredPart part : backup.parts()) {
-            length += PART_ENTRY_BYTES + FILE_ENTRY_BYTES + part.file().name().length();
-        }
+        boolean hasChunks = backup.references().anyMatch(file -> !file.chunks().isEmpty());
+        int length =
+                HEADER_BYTES
+                        + version.length
+                        + lineage.length
+                        + backup.parts().size() * PART_ENTRY_BYTES
+                        + backup.references().mapToInt(file -> entryBytes(file, hasChunks)).sum();
         byte[] bytes = new byte[length];
         ByteBuffer body = buffer(bytes, HEADER_BYTES, length);
         body.put(version);
-        backup.files().forEach(file -> put(file, body));
-        backup.parts().forEach(part -> put(part, body));
+        backup.files().forEach(file -> put(file, hasChunks, body));
+        backup.parts().forEach(part -> put(part, hasChunks, body));
         body.put(lineage);
         MemorySegment header = MemorySegment.ofArray(bytes);
         Envelope.write(
                 header,
                 Envelope.KIND_BACKUP,
-                hasLineage ? VERSION : 1,
+                (short) (hasChunks ? VERSION : hasLineage ? 2 : 1),
                 HEADER_BYTES,
                 backup.storeId(),
                 backup.number());
@@ -96,6 +96,55 @@ final class BackupFormat {
         header.set(Layouts.U32, BODY_CHECKSUM, bodyChecksum(bytes));
         Envelope.seal(header, HEADER_BYTES);
         return bytes;
+    }
+
+    /** Encodes what changes while a backup grows: its time, its log and its feeds. */
+    static byte[] growthBytes(StoredBackup backup) {
+        List<byte[]> feeds =
+                backup.feeds().stream().map(feed -> feed.getBytes(StandardCharsets.UTF_8)).toList();
+        int length =
+                Long.BYTES
+                        + 2 * Integer.BYTES
+                        + backup.parts().stream()
+                                .mapToInt(part -> PART_ENTRY_BYTES + entryBytes(part.file(), true))
+                                .sum()
+                        + feeds.stream().mapToInt(feed -> Integer.BYTES + feed.length).sum();
+        byte[] bytes = new byte[length];
+        ByteBuffer out = buffer(bytes, 0, length);
+        out.putLong(backup.madeMillis()).putInt(backup.parts().size());
+        backup.parts().forEach(part -> put(part, true, out));
+        out.putInt(feeds.size());
+        feeds.forEach(feed -> out.putInt(feed.length).put(feed));
+        return bytes;
+    }
+
+    /** Applies the result of {@link #growthBytes} to an earlier state of the backup. */
+    static StoredBackup withGrowth(StoredBackup backup, byte[] growth) {
+        ByteBuffer in = buffer(growth, 0, growth.length);
+        try {
+            long madeMillis = in.getLong();
+            List<StoredPart> parts = new ArrayList<>();
+            for (int left = in.getInt(); left > 0; left--) {
+                parts.add(part(in, true));
+            }
+            checkLog(backup.version(), parts);
+            List<String> feeds = new ArrayList<>();
+            for (int left = in.getInt(); left > 0; left--) {
+                feeds.add(text(in));
+            }
+            return backup.with(parts, madeMillis, feeds);
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException e) {
+            throw new LogKVException.Corruption(
+                    backup.name(), 0, "its log in the head is malformed: " + e.getMessage());
+        }
+    }
+
+    private static int entryBytes(StoredFile file, boolean hasChunks) {
+        return FILE_ENTRY_BYTES
+                + file.name().length()
+                + (hasChunks ? Integer.BYTES + file.chunks().size() * Chunk.ENTRY_BYTES : 0);
     }
 
     private static byte[] lineageBytes(StoredBackup backup) {
@@ -128,15 +177,19 @@ final class BackupFormat {
         return bytes;
     }
 
-    private static void put(StoredFile file, ByteBuffer out) {
+    private static void put(StoredFile file, boolean hasChunks, ByteBuffer out) {
         out.putShort((short) file.name().length());
         out.put(file.name().getBytes(StandardCharsets.US_ASCII));
         out.putLong(file.bytes());
         out.putInt(file.checksum());
+        if (hasChunks) {
+            out.putInt(file.chunks().size());
+            file.chunks().forEach(chunk -> chunk.write(out));
+        }
     }
 
-    private static void put(StoredPart part, ByteBuffer out) {
-        put(part.file(), out);
+    private static void put(StoredPart part, boolean hasChunks, ByteBuffer out) {
+        put(part.file(), hasChunks, out);
         LogAnchor begin = part.begin();
         out.putLong(begin.number());
         out.putLong(begin.firstSequence());
@@ -189,19 +242,20 @@ final class BackupFormat {
                 VersionFormat.read(
                         Arrays.copyOfRange(bytes, HEADER_BYTES, versionEnd), name, HEADER_BYTES);
         ByteBuffer lists = buffer(bytes, versionEnd, bytes.length);
+        boolean hasChunks = Envelope.version(header) >= 3;
         List<StoredFile> files = new ArrayList<>();
         for (int left = header.get(Layouts.U32, FILES); left > 0; left--) {
-            files.add(file(lists));
+            files.add(file(lists, hasChunks));
         }
         List<StoredPart> parts = new ArrayList<>();
         for (int left = header.get(Layouts.U32, PARTS); left > 0; left--) {
-            parts.add(part(lists));
+            parts.add(part(lists, hasChunks));
         }
         checkLog(version, parts);
         int flags = 0;
         Lineage lineage = Lineage.UNKNOWN;
         List<String> feeds = new ArrayList<>();
-        if (Envelope.version(header) < VERSION) {
+        if (Envelope.version(header) < 2) {
             feeds.add(LostFeeds.ANY);
         } else {
             flags = lists.getInt();
@@ -259,19 +313,34 @@ final class BackupFormat {
         }
     }
 
-    private static StoredFile file(ByteBuffer in) {
+    private static StoredFile file(ByteBuffer in, boolean hasChunks) {
         byte[] bytes = new byte[Short.toUnsignedInt(in.getShort())];
         in.get(bytes);
         String name = new String(bytes, StandardCharsets.US_ASCII);
-        StoredFile file = new StoredFile(name, in.getLong(), in.getInt());
+        long length = in.getLong();
+        StoredFile file =
+                new StoredFile(
+                        name, length, in.getInt(), hasChunks ? chunks(in, length) : List.of());
         if (!RepositoryFiles.isStored(name) || file.bytes() < SegmentHeader.BYTES) {
             throw new IllegalArgumentException("not a store file: " + file);
         }
         return file;
     }
 
-    private static StoredPart part(ByteBuffer in) {
-        StoredFile file = file(in);
+    private static List<Chunk> chunks(ByteBuffer in, long fileBytes) {
+        List<Chunk> chunks = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            chunks.add(Chunk.read(in, chunks.isEmpty() ? 0 : chunks.getLast().end()));
+        }
+        if (!chunks.isEmpty()
+                && (chunks.getLast().offset() >= fileBytes || chunks.getLast().end() < fileBytes)) {
+            throw new IllegalArgumentException("a file does not end in its last chunk");
+        }
+        return chunks;
+    }
+
+    private static StoredPart part(ByteBuffer in, boolean hasChunks) {
+        StoredFile file = file(in, hasChunks);
         if (!RepositoryFiles.isLog(file.name())) {
             throw new IllegalArgumentException("not a log segment: " + file);
         }

@@ -1,16 +1,16 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.Backup;
+import dev.logkv.BackupCipher;
+import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.admin.CallerProgress;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
-import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -19,14 +19,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Backs the public {@link Backup} class: the operations on one backup repository, which is a
- * directory. File I/O runs on engine threads while the caller waits.
+ * Backs the public {@link Backup} class: the operations on one backup repository. File I/O runs on
+ * engine threads while the caller waits.
  */
 public final class BackupRepository {
 
@@ -40,8 +40,8 @@ public final class BackupRepository {
     private static final long ROUND_NANOS = 1_000_000_000;
 
     private static final String FOLLOW = "follow a store in";
+    private static final String LIST = "list the backups in";
 
-    private final FileSystem fileSystem;
     private final Scheduler scheduler;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -61,7 +61,34 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             Path path) {
-        this(scheduler, clock, random, new RepositoryPaths(fileSystem, path, false));
+        this(
+                scheduler,
+                clock,
+                random,
+                new RepositoryPaths(
+                        fileSystem, scheduler, new RepositorySite.Local(path), null, false, null));
+    }
+
+    /**
+     * Creates a handle on a repository in an object store. The file system is that of the stores.
+     */
+    public BackupRepository(
+            FileSystem fileSystem,
+            Scheduler scheduler,
+            InstantSource clock,
+            RandomGenerator random,
+            BackupStorage storage) {
+        this(
+                scheduler,
+                clock,
+                random,
+                new RepositoryPaths(
+                        fileSystem,
+                        scheduler,
+                        new RepositorySite.Remote(storage),
+                        null,
+                        false,
+                        null));
     }
 
     private BackupRepository(
@@ -69,7 +96,7 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             RepositoryPaths places) {
-        this.fileSystem = places.fileSystem();
+
         this.scheduler = scheduler;
         this.clock = clock;
         this.random = random;
@@ -86,10 +113,94 @@ public final class BackupRepository {
                 path);
     }
 
+    /** Returns a repository in an object store, for stores on the real file system. */
+    public static BackupRepository real(BackupStorage storage) {
+        return new BackupRepository(
+                new DiskFileSystem(),
+                new ThreadScheduler("logkv-backup-"),
+                InstantSource.system(),
+                new SecureRandom(),
+                storage);
+    }
+
     /** See {@link Backup#adopting}. */
     public BackupRepository adopting() {
-        return new BackupRepository(
-                scheduler, clock, random, new RepositoryPaths(fileSystem, places.path(), true));
+        return with(places.adopting());
+    }
+
+    /** See {@link Backup#encrypted}. */
+    public BackupRepository encrypted(BackupCipher cipher) {
+        return with(places.encrypted(cipher));
+    }
+
+    /** See {@link Backup#shard}. */
+    public BackupRepository shard(int number) {
+        return with(places.shard(number));
+    }
+
+    /** Returns the repository of a shard, for {@link Backup#startAsLeader}. */
+    public BackupRepository asLeader(UUID cluster, int shard, long term) {
+        return with(
+                places.shard(shard).ledBy(new ShardLeader(places, new Head.Leader(cluster, term))));
+    }
+
+    /** See {@link Backup#cluster}. */
+    public Optional<UUID> cluster() {
+        return call(LIST, ProgressListener.NONE, _ -> places.cluster());
+    }
+
+    private BackupRepository with(RepositoryPaths others) {
+        return new BackupRepository(scheduler, clock, random, others);
+    }
+
+    /** See {@link Backup#location}. */
+    public String location() {
+        return places.site().text();
+    }
+
+    /** See {@link Backup#shards}. */
+    public List<Integer> shards() {
+        return call(LIST, ProgressListener.NONE, _ -> places.site().shardNames(places.fileSystem()))
+                .stream()
+                .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
+                .map(Integer::valueOf)
+                .sorted()
+                .toList();
+    }
+
+    /** See {@link Backup#isEmpty}. */
+    public boolean isEmpty() {
+        return call(
+                LIST,
+                ProgressListener.NONE,
+                _ -> {
+                    try (Repository repository = places.openIfPresent(false)) {
+                        return repository == null || repository.contents().isEmpty();
+                    }
+                });
+    }
+
+    /** Returns whether a directory has a store, other than an interrupted restore. */
+    public boolean hasStore(Path store) {
+        return call("restore from", ProgressListener.NONE, _ -> places.hasStore(store));
+    }
+
+    /** See {@link Backup#start}. */
+    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
+        BackgroundBackup backup = unstarted(store, policy);
+        scheduler.detach("continuous", backup::run);
+        return backup;
+    }
+
+    /** Returns a continuous backup whose rounds the caller runs. */
+    public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy) {
+        return call(
+                FOLLOW,
+                ProgressListener.NONE,
+                _ -> {
+                    places.checkSource(store);
+                    return new BackgroundBackup(places, clock, store, policy);
+                });
     }
 
     /** See {@link Backup#create}. */
@@ -125,16 +236,20 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        BackupFollower following =
+        FollowSchedule following =
                 call(
                         FOLLOW,
                         ProgressListener.NONE,
-                        _ -> BackupFollower.begin(places, clock, store, every, keep));
+                        _ -> new FollowSchedule(places, clock, store, every, keep));
         try {
             while (true) {
                 Backup.Created made = call(FOLLOW, listener, following::round);
-                log(following.warnings);
+                log(following.follower.warnings);
                 if (!shouldContinue.test(made)) {
+                    if (places.site() instanceof RepositorySite.Remote) {
+                        // It has not been told of the latest idle time.
+                        call(FOLLOW, listener, _ -> following.follower.extend(true));
+                    }
                     return;
                 }
                 scheduler.pause(ROUND_NANOS);
@@ -144,7 +259,7 @@ public final class BackupRepository {
                     FOLLOW,
                     ProgressListener.NONE,
                     _ -> {
-                        following.close();
+                        following.follower.close();
                         return store;
                     });
         }
@@ -154,24 +269,30 @@ public final class BackupRepository {
             Path store, List<String> warnings, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
-        try (Directory directory = places.openLocked()) { // first, so no backup can be newer
-            return create(store, directory, began, warnings, listener);
+        try (Repository repository = places.openLocked()) { // first, so no backup can be newer
+            if (!repository.objects().isLocal()) {
+                // A store that is refused must not fence off the right one.
+                Admission.of(places, store, repository.contents(), clock.millis());
+            }
+            repository.claim(places.leader());
+            return create(store, repository, began, warnings, listener);
         }
     }
 
     private Backup.Created create(
             Path store,
-            Directory directory,
+            Repository repository,
             long began,
             List<String> warnings,
             ProgressListener listener)
             throws IOException {
         long madeMillis = clock.millis();
         BackupWriter.Written written =
-                BackupWriter.backUp(places, store, directory, madeMillis, false, Map::of, listener);
+                BackupWriter.backUp(
+                        places, store, repository, madeMillis, false, List::of, listener);
         StoredBackup made = written.backup();
         warnings.addAll(written.warnings());
-        Sweep.unneeded(directory);
+        Sweep.unneeded(repository);
         release(places.hold(store), made, madeMillis);
         return new Backup.Created(
                 made.number(),
@@ -193,11 +314,11 @@ public final class BackupRepository {
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
         return call(
-                "list the backups in",
+                LIST,
                 ProgressListener.NONE,
                 _ -> {
-                    try (Directory directory = places.open()) {
-                        return Reports.listing(RepositoryListing.of(directory));
+                    try (Repository repository = places.open()) {
+                        return Reports.listing(repository.contents());
                     }
                 });
     }
@@ -208,16 +329,16 @@ public final class BackupRepository {
                 "verify the backups in",
                 listener,
                 told -> {
-                    try (Directory directory = places.open()) {
-                        Backup.Verified verified = RepositoryCheck.run(directory, told);
+                    try (Repository repository = places.open()) {
+                        Backup.Verified verified = RepositoryCheck.run(repository, told);
                         if (!verified.isSound() || !verified.sound().isEmpty()) {
                             return verified;
                         }
                     }
                     // Every backup that was read has since been pruned. Only this second pass
                     // blocks pruning; otherwise regular verification could block it forever.
-                    try (Directory directory = places.openShared()) {
-                        return RepositoryCheck.run(directory, told);
+                    try (Repository repository = places.openShared()) {
+                        return RepositoryCheck.run(repository, told);
                     }
                 });
     }
@@ -230,8 +351,11 @@ public final class BackupRepository {
                 ProgressListener.NONE,
                 _ -> {
                     places.open().close();
-                    try (Directory directory = places.openLocked()) {
-                        return Sweep.prune(directory, keep);
+                    try (Repository repository = places.openLocked()) {
+                        repository.claim(places.leader());
+                        Backup.Pruned pruned = Sweep.prune(repository, keep, Long.MAX_VALUE);
+                        repository.deleteDiscarded(Progress.none());
+                        return pruned;
                     }
                 });
     }
@@ -251,52 +375,10 @@ public final class BackupRepository {
     /** See {@link Backup#inLine}. */
     public Backup.Restored restore(
             Path target, RestorePoint point, int line, ProgressListener listener) {
-        return call("restore from", listener, told -> restoreTo(target, point, line, told));
-    }
-
-    private Backup.Restored restoreTo(
-            Path target, RestorePoint point, int line, ProgressListener listener)
-            throws IOException {
-        long began = System.nanoTime();
-        places.checkTarget(target);
-        try (Directory directory = places.openShared()) {
-            RepositoryListing contents = RepositoryListing.of(directory);
-            long nowMillis = clock.millis();
-            List<RestorePlan> plans = RestorePlan.all(directory, contents, point, line, nowMillis);
-            if (line == ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {
-                CopyCheck.checkDefault(places, contents, plans.getFirst().backup());
-            }
-            FileCopier copier = new FileCopier(listener, StoreRestore.bytes(plans.getFirst()));
-            RestorePlan plan = new FileCheck(directory, copier).soundOf(plans);
-            UUID branch = StoreIds.restoredBranch(nowMillis, random);
-            LogEnd end =
-                    new StoreRestore(
-                                    fileSystem,
-                                    directory,
-                                    plan,
-                                    contents.feedsFrom(plan.backup()),
-                                    nowMillis,
-                                    copier)
-                            .run(target, branch, () -> holdAgain(target, plan));
-            return new Backup.Restored(
-                    target,
-                    plan.backup().number(),
-                    end.nextSequence() - 1,
-                    Instant.ofEpochMilli(
-                            Math.max(end.millis(), plan.log().getLast().createdMillis())),
-                    StoreRestore.bytes(plan),
-                    Duration.ofNanos(System.nanoTime() - began));
-        }
-    }
-
-    /**
-     * Gives the restored store a hold on its log, so that later backups have no gap after the
-     * restore.
-     */
-    private void holdAgain(Path target, RestorePlan plan) throws IOException {
-        if (plan.backup().heldBytes() > 0) {
-            places.hold(target).begin(plan.backup().heldBytes(), clock.millis());
-        }
+        return call(
+                "restore from",
+                listener,
+                told -> new Restorer(places, clock, random, target, told).restore(point, line));
     }
 
     private interface Work<T> {
@@ -308,7 +390,7 @@ public final class BackupRepository {
         try {
             return progress.await(scheduler, "backup", () -> work.run(progress));
         } catch (IOException e) {
-            throw new LogKVException.Io("cannot " + name + " " + places.path() + ": " + e, e);
+            throw new LogKVException.Io("cannot " + name + " " + location() + ": " + e, e);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

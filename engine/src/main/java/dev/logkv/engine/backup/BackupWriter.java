@@ -6,9 +6,7 @@ import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FullDevice;
-import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
@@ -16,18 +14,19 @@ import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Writes one incremental backup. It first copies the files that the repository lacks, and then
- * commits by writing the {@code .backup} file. A failure before the commit leaves earlier backups
- * unaffected. Engine threads only, with the repository locked.
+ * commits its metadata. A failure before the commit leaves earlier backups unaffected. Engine
+ * threads only, with the repository locked.
  */
 final class BackupWriter {
 
@@ -41,9 +40,10 @@ final class BackupWriter {
 
     private final RepositoryListing contents;
     private final StoredState state;
-    private final FileIntake files;
+    private final Repository repository;
     private final LogIntake logs;
-    private final FileCopier copier;
+    private final Progress progress;
+    private long fileBytes;
 
     /**
      * The result of a backup.
@@ -62,15 +62,15 @@ final class BackupWriter {
     }
 
     private BackupWriter(
-            Directory repository,
+            Repository repository,
             RepositoryListing contents,
             StoredState state,
-            FileCopier copier) {
+            Progress progress) {
+        this.repository = repository;
         this.contents = contents;
         this.state = state;
-        this.copier = copier;
-        this.files = new FileIntake(repository, state.storeId(), contents, copier);
-        this.logs = new LogIntake(repository, state.storeId(), contents, copier);
+        this.progress = progress;
+        this.logs = new LogIntake(repository, state.storeId(), state::newArena, progress);
     }
 
     /**
@@ -78,21 +78,22 @@ final class BackupWriter {
      * one, unless the disk is full: the store or other programs may need the space.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
-     * @param verified called once the state is open; returns the files that were already
-     *     {@linkplain SharedFiles compared} for this backup
+     * @param unchanged called once the state is open; returns files that are known to equal those
+     *     of the store
+     * @param listener may extend the previous backup meanwhile
      * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
      */
     static Written backUp(
             RepositoryPaths places,
             Path store,
-            Directory repository,
+            Repository repository,
             long nowMillis,
             boolean isExtra,
-            Supplier<Map<String, StoredFile>> verified,
+            Supplier<List<StoredFile>> unchanged,
             ProgressListener listener)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            RepositoryListing contents = Sweep.unfinished(repository);
+            RepositoryListing contents = repository.contents();
             Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
             List<String> warnings = new ArrayList<>();
             Consumer<LogKVException.Corruption> gaps =
@@ -112,7 +113,7 @@ final class BackupWriter {
                             gaps);
             BackupWriter writer =
                     new BackupWriter(
-                            repository, contents, state, new FileCopier(listener, bytes(state)));
+                            repository, contents, state, new Progress(listener, bytes(state)));
             StoredBackup backup =
                     new StoredBackup(
                             contents.nextNumber(),
@@ -121,21 +122,43 @@ final class BackupWriter {
                             nowMillis,
                             places.hold(store).bytes(),
                             state.version(),
-                            writer.takeFiles(verified.get()),
+                            writer.takeFiles(unchanged.get()),
                             writer.takeLog(gaps),
                             admitted.lineage(),
                             isExtra,
                             places.feeds(store));
             state.checkNotRecycled();
-            write(repository, backup);
-            return new Written(backup, writer.files.newBytes() + writer.logs.newBytes(), warnings);
+            backup = caughtUp(backup, repository.contents());
+            repository.commit(backup);
+            return new Written(backup, writer.fileBytes + writer.logs.newBytes(), warnings);
         } catch (IOException e) {
             if (FullDevice.isReasonOf(e)) {
-                Cleanup.after(e, () -> Sweep.unfinished(repository));
+
                 Cleanup.after(e, () -> Sweep.unneeded(repository));
             }
             throw e;
         }
+    }
+
+    /**
+     * Adds the log that the previous backup has gained meanwhile. Otherwise the newest backup would
+     * lack writes that were already safe.
+     */
+    private static StoredBackup caughtUp(StoredBackup backup, RepositoryListing contents) {
+        StoredBackup previous =
+                contents.backups().isEmpty() ? backup : contents.backups().getLast();
+        if (!previous.timeline().equals(backup.timeline())
+                || previous.sequence() <= backup.sequence()) {
+            return backup;
+        }
+        List<StoredPart> parts = new ArrayList<>(backup.parts());
+        LogAnchor last = parts.removeLast().begin();
+        List<StoredPart> gained =
+                previous.parts().stream().dropWhile(part -> !part.begin().equals(last)).toList();
+        parts.addAll(gained);
+        return gained.isEmpty()
+                ? backup
+                : backup.with(parts, previous.madeMillis(), backup.feeds());
     }
 
     /** Returns the approximate number of bytes that a backup reads from the store. */
@@ -155,25 +178,41 @@ final class BackupWriter {
         return bytes;
     }
 
-    private List<StoredFile> takeFiles(Map<String, StoredFile> verified) throws IOException {
-        List<StoredFile> taken = new ArrayList<>();
-        for (Run run : state.version().runs()) {
-            for (TableMeta table : run.tables()) {
-                StoreFile file = state.file(TableFiles.name(table.number()));
-                StoredFile known = verified.get(file.name());
-                taken.add(known == null ? files.table(file, table.number()) : share(known));
+    private List<StoredFile> takeFiles(List<StoredFile> unchanged) throws IOException {
+        Map<String, StoredFile> taken = new HashMap<>();
+        for (StoredFile file : unchanged) {
+            if (repository.objects().present().containsAll(file.objects())) {
+                taken.put(RepositoryFiles.storeName(file.name()), file);
             }
         }
-        for (SegmentMeta segment : state.version().segments()) {
-            StoredFile known = verified.get(SegmentFiles.name(segment.id()));
-            taken.add(known == null ? take(segment) : share(known));
+        List<String> names = new ArrayList<>();
+        try (var files = new FileIntake(repository, state, progress)) {
+            for (Run run : state.version().runs()) {
+                for (TableMeta table : run.tables()) {
+                    String name = TableFiles.name(table.number());
+                    names.add(name);
+                    if (taken.containsKey(name)) {
+                        progress.add(table.properties().fileBytes());
+                    } else {
+                        files.table(state.file(name), table.number());
+                    }
+                }
+            }
+            for (SegmentMeta segment : state.version().segments()) {
+                String name = SegmentFiles.name(segment.id());
+                names.add(name);
+                if (taken.containsKey(name)) {
+                    progress.add(segment.fileBytes());
+                } else if (SegmentId.isOfLog(segment.id())) {
+                    taken.put(name, logs.takeSealed(state.file(name), segment.id()));
+                } else {
+                    files.values(state.file(name), segment.id());
+                }
+            }
+            taken.putAll(files.finish());
+            fileBytes = files.newBytes();
         }
-        return taken;
-    }
-
-    private StoredFile share(StoredFile verified) {
-        copier.skip(verified.bytes());
-        return verified;
+        return names.stream().map(name -> Objects.requireNonNull(taken.get(name))).toList();
     }
 
     private List<StoredPart> takeLog(Consumer<LogKVException.Corruption> gaps) throws IOException {
@@ -203,13 +242,6 @@ final class BackupWriter {
         }
     }
 
-    private StoredFile take(SegmentMeta segment) throws IOException {
-        StoreFile file = state.file(SegmentFiles.name(segment.id()));
-        return SegmentId.isOfLog(segment.id())
-                ? logs.takeSealed(file, segment.id())
-                : files.values(file, segment.id());
-    }
-
     /**
      * Returns the flushed segments that connect this backup to earlier ones. The others are
      * redundant with the tables.
@@ -237,20 +269,5 @@ final class BackupWriter {
                 || (begin.previousNumber() == part.number()
                         && begin.previousBytes() == part.file().bytes()
                         && begin.previousChecksum() == part.lastChecksum());
-    }
-
-    /** Writes a backup file durably, replacing any earlier one with the same number. */
-    static void write(Directory repository, StoredBackup backup) throws IOException {
-        repository.sync(); // makes the directory entries of its files durable
-        String unfinished = RepositoryFiles.unfinishedName(backup.name());
-        try (StoreFile file = repository.create(unfinished)) {
-            file.write(0, MemorySegment.ofArray(BackupFormat.toBytes(backup)));
-            file.fsync();
-        } catch (Throwable failure) {
-            Cleanup.after(failure, () -> repository.deleteIfPresent(unfinished));
-            throw failure;
-        }
-        repository.rename(unfinished, backup.name());
-        repository.sync();
     }
 }

@@ -2,7 +2,6 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.copy.StoredState;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.retention.LogGap;
@@ -33,7 +32,7 @@ final class BeforeLoad {
             FileSystem fileSystem,
             Path store,
             StoredState state,
-            Directory repository,
+            Repository repository,
             RepositoryListing contents,
             Admission.Admitted admitted,
             long nowMillis,
@@ -57,7 +56,7 @@ final class BeforeLoad {
         } catch (LogGap | LogTail.SegmentGone missed) {
             // the backup of the current state is complete without this part of the log
         }
-        return RepositoryListing.of(repository);
+        return repository.contents();
     }
 
     private static boolean isLoadedAfter(StoredBackup backup, StoredState state) {

@@ -1,8 +1,6 @@
 package dev.logkv.engine.backup;
 
-import dev.logkv.ProgressListener;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.LogKVException;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
 import java.io.IOException;
@@ -90,7 +88,7 @@ final class ClockReadings {
     }
 
     /** Adds the readings of a history. Reads only the segments that span the target time. */
-    void add(History history, Timeline timeline, Directory repository) throws IOException {
+    void add(History history, Timeline timeline, Repository repository) throws IOException {
         for (StoredPart part : history.parts()) {
             add(part.createdMillis(), part.begin().firstSequence() - 1, false, history);
             add(part.lastMillis(), part.nextSequence() - 1, false, history);
@@ -115,12 +113,11 @@ final class ClockReadings {
     }
 
     /** Adds the two batches around the target time; times never decrease within a segment. */
-    private void addBatches(StoredPart part, History history, Directory repository)
+    private void addBatches(StoredPart part, History history, Repository repository)
             throws IOException {
-        new FileCheck(repository, new FileCopier(ProgressListener.NONE, 0)).require(part.file());
-        try (StoreFile file = repository.open(part.file().name());
-                Arena arena = repository.newArena()) {
-            MemorySegment bytes = file.map(part.file().bytes(), false, arena);
+        StoredFile file = part.file();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment bytes = Downloads.load(repository.objects(), file, arena);
             SegmentHeader header = SegmentHeader.read(bytes, file.name(), part.number());
             RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
             Reading last = null;
@@ -143,6 +140,8 @@ final class ClockReadings {
             if (last != null) {
                 readings.add(last);
             }
+        } catch (LogKVException.Corruption problem) {
+            throw Downloads.refusal(problem);
         }
     }
 

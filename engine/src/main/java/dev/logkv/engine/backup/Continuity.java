@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup;
 
-import dev.logkv.ProgressListener;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.log.LogAnchor;
@@ -45,7 +44,6 @@ enum Continuity {
         // The header of an empty segment may not be in its file yet.
         return bytes == SegmentHeader.BYTES
                 || (part.header().createdMillis() == end.createdMillis()
-                        && new FileCopier(ProgressListener.NONE, 0)
-                                .matches(part.file(), end.file()));
+                        && ByteSource.of(part.file()).matches(end.file()));
     }
 }

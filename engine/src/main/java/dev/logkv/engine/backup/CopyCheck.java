@@ -85,7 +85,7 @@ record CopyCheck(RepositoryPaths places, Location location, UUID storeId, UUID b
             return false;
         }
         try {
-            Path path = places.path().getFileSystem().getPath(other.path());
+            Path path = places.parse(other.path());
             if (places.fileSystem().realPath(path).toString().equals(location.path())) {
                 return false; // the same store, perhaps through a link left by a move
             }

@@ -1,8 +1,7 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentHeader;
@@ -19,51 +18,51 @@ import java.util.zip.CRC32C;
 
 /**
  * Copies immutable files (tables and value segments) into a repository, with deduplication. A new
- * file is fully verified before it gets its final name. An existing file is shared only if it
- * equals the store's file and matches the checksum in its name; a corrupt one is replaced. Engine
- * threads only.
+ * file is fully verified before a backup refers to it. A chunk is shared if its digest matches, and
+ * rewritten if it is missing or known to be corrupt. Engine threads only.
  */
-final class FileIntake {
+final class FileIntake implements AutoCloseable {
 
     /** Verifies a file after it was copied. */
     private interface Check {
         void run(MemorySegment bytes) throws IOException;
     }
 
-    private final Directory repository;
-    private final UUID storeId;
-    private final FileCopier copier;
+    private record Uploaded(Chunk chunk, int newBytes) {}
 
-    /** Maps a file's name in the store to its candidates in the repository. */
-    private final Map<String, List<String>> stored = new HashMap<>();
+    private final Repository repository;
+    private final ObjectStore objects;
+    private final StoredState state;
+    private final UUID storeId;
+    private final Progress progress;
+    private final Transfers transfers;
+
+    /** The finished files, by their names in the store. */
+    private final Map<String, StoredFile> taken = new HashMap<>();
 
     private long newBytes;
 
-    FileIntake(Directory repository, UUID storeId, RepositoryListing contents, FileCopier copier) {
-        for (String name : contents.names()) {
-            if (RepositoryFiles.isStored(name)) {
-                stored.computeIfAbsent(RepositoryFiles.storeName(name), _ -> new ArrayList<>())
-                        .add(name);
-            }
-        }
+    FileIntake(Repository repository, StoredState state, Progress progress) {
         this.repository = repository;
-        this.storeId = storeId;
-        this.copier = copier;
+        this.objects = repository.objects();
+        this.state = state;
+        this.storeId = state.storeId();
+        this.progress = progress;
+        this.transfers = objects.transfers(progress);
     }
 
     /**
-     * Copies or shares a table.
+     * Starts to copy or share a table.
      *
-     * @throws LogKVException.Corruption if it is corrupt, in which case it is not added
+     * @throws LogKVException.Corruption if it or an earlier file is corrupt
      */
-    StoredFile table(StoreFile table, long number) throws IOException {
-        return take(
-                table, bytes -> Table.of(bytes, table.name(), number, storeId, null).checkSums());
+    void table(StoreFile table, long number) throws IOException {
+        take(table, bytes -> Table.of(bytes, table.name(), number, storeId, null).checkSums());
     }
 
-    /** Copies or shares a value segment, like {@link #table}. */
-    StoredFile values(StoreFile segment, long id) throws IOException {
-        return take(segment, bytes -> checkValues(bytes, segment.name(), id));
+    /** Starts to copy or share a value segment, like {@link #table}. */
+    void values(StoreFile segment, long id) throws IOException {
+        take(segment, bytes -> checkValues(bytes, segment.name(), id));
     }
 
     private void checkValues(MemorySegment bytes, String name, long id) throws IOException {
@@ -81,59 +80,93 @@ final class FileIntake {
         }
     }
 
-    private StoredFile take(StoreFile file, Check check) throws IOException {
+    private void take(StoreFile file, Check check) throws IOException {
         long bytes = file.size();
-        for (String name : stored.getOrDefault(file.name(), List.of())) {
-            if (isSame(file, name, bytes)) {
-                return new StoredFile(name, bytes, RepositoryFiles.checksum(name));
+        if (bytes == 0) {
+            throw new LogKVException.Corruption(file.name(), 0, "the file is empty");
+        }
+        List<StoredFile> candidates = repository.known().of(file.name());
+        for (StoredFile candidate : candidates) {
+            if (candidate.chunks().isEmpty()
+                    && candidate.bytes() == bytes
+                    && isSame(file, candidate)) {
+                taken.put(file.name(), candidate);
+                return;
             }
         }
-        return copy(file, bytes, check);
-    }
-
-    private boolean isSame(StoreFile file, String name, long bytes) throws IOException {
-        try (StoreFile other = repository.open(name)) {
-            CRC32C checksum = new CRC32C();
-            return other.size() == bytes
-                    && copier.compare(file, bytes, other, checksum)
-                    && (int) checksum.getValue() == RepositoryFiles.checksum(name);
-        }
-    }
-
-    private StoredFile copy(StoreFile file, long bytes, Check check) throws IOException {
-        String unfinished = RepositoryFiles.unfinishedName(file.name());
+        long generation = repository.generation();
         CRC32C checksum = new CRC32C();
-        try (StoreFile copy = repository.create(unfinished)) {
-            copier.copy(file, 0, bytes, copy, checksum);
-            copy.fsync();
-            try (Arena arena = repository.newArena()) {
-                check.run(copy.map(bytes, false, arena));
-            } catch (InternalError e) {
-                throw new IOException("cannot read " + unfinished, e);
-            }
-        } catch (Throwable failure) {
-            Cleanup.after(failure, () -> repository.deleteIfPresent(unfinished));
-            throw failure;
+        List<Chunk> chunks = new ArrayList<>();
+        for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
+            long offset = at;
+            byte[] content = ByteSource.of(file).read(at, Chunk.bytesAt(at, bytes));
+            checksum.update(content);
+            transfers.submit(
+                    () -> upload(file.name(), offset, content, generation, candidates),
+                    uploaded -> {
+                        chunks.add(uploaded.chunk);
+                        newBytes += uploaded.newBytes;
+                        if (uploaded.chunk.end() == bytes) {
+                            int sum = (int) checksum.getValue();
+                            var stored =
+                                    new StoredFile(
+                                            RepositoryFiles.wholeName(file.name(), bytes, sum),
+                                            bytes,
+                                            sum,
+                                            chunks);
+                            int known = candidates.indexOf(stored);
+                            if (known < 0) {
+                                verify(file, check);
+                            }
+                            taken.put(file.name(), known < 0 ? stored : candidates.get(known));
+                        }
+                        progress.add(uploaded.chunk.bytes());
+                    });
         }
-        int sum = (int) checksum.getValue();
-        String name = freeName(file, bytes, sum);
-        repository.rename(unfinished, name);
-        newBytes += bytes;
-        return new StoredFile(name, bytes, sum);
     }
 
-    /** Returns the first name that is unused or has a corrupt file; checksums can collide. */
-    private String freeName(StoreFile file, long bytes, int checksum) throws IOException {
-        for (int variant = 1; ; variant++) {
-            String name = RepositoryFiles.wholeName(file.name(), bytes, checksum, variant);
-            try (StoreFile other = repository.openIfPresent(name)) {
-                if (other == null
-                        || other.size() != bytes
-                        || !copier.matches(other, new StoredFile(name, bytes, checksum))) {
-                    return name;
-                }
-            }
+    private boolean isSame(StoreFile file, StoredFile unchunked) throws IOException {
+        CRC32C checksum = new CRC32C();
+        return objects.startsLike(
+                        unchunked.name(),
+                        ByteSource.of(file),
+                        unchunked.bytes(),
+                        checksum,
+                        progress)
+                && (int) checksum.getValue() == unchunked.checksum();
+    }
+
+    /** Runs on a transfer's thread. */
+    private Uploaded upload(
+            String file, long offset, byte[] content, long generation, List<StoredFile> candidates)
+            throws IOException {
+        UUID digest = objects.digest(content);
+        Chunk chunk =
+                candidates.stream()
+                        .flatMap(candidate -> candidate.chunks().stream())
+                        .filter(known -> known.offset() == offset && known.digest().equals(digest))
+                        .findFirst()
+                        .orElse(new Chunk(offset, content.length, digest, generation));
+        return new Uploaded(chunk, objects.ensure(chunk.name(file), content));
+    }
+
+    private void verify(StoreFile file, Check check) throws IOException {
+        try (Arena arena = state.newArena()) {
+            check.run(file.map(file.size(), false, arena));
+        } catch (InternalError e) {
+            throw new IOException("cannot read " + file.name(), e);
         }
+    }
+
+    /** Waits until all files are durable, and returns them by their names in the store. */
+    Map<String, StoredFile> finish() throws IOException {
+        transfers.finish();
+        return taken;
+    }
+
+    @Override
+    public void close() {
+        transfers.close();
     }
 
     /** Returns the number of bytes added to the repository. */

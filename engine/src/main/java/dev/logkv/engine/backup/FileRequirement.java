@@ -1,49 +1,112 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.LogKVException;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.zip.CRC32C;
 
 /**
- * The requirements that backups place on one file in the repository.
+ * The requirements that backups place on one object in the repository.
  *
- * @param checksums the expected checksum of each referenced prefix, by length
- * @param backups the numbers of the backups that cannot be restored without the file. If empty, the
- *     file only serves points in time between backups
+ * @param prefixes the referenced prefixes of a file that is not in chunks
+ * @param chunkBytes the size of a chunk, or 0
+ * @param backups the numbers of the backups that cannot be restored without the object. If empty,
+ *     it only serves points in time between backups
  */
-record FileRequirement(SortedMap<Long, Integer> checksums, SortedSet<Long> backups) {
+record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSet<Long> backups) {
 
-    /** Returns the requirements of all backups, by file name. */
+    /** Returns the requirements of all backups, by object name. */
     static SortedMap<String, FileRequirement> ofAll(List<StoredBackup> backups) {
         SortedMap<String, FileRequirement> needs = new TreeMap<>();
-        for (StoredBackup backup : backups) {
-            backup.allFiles().forEach(file -> add(file, needs).add(backup.number()));
-        }
-        for (History history : History.all(backups)) {
-            history.parts().forEach(part -> add(part.file(), needs));
-        }
+        usersOf(backups)
+                .forEach(
+                        (file, users) -> {
+                            if (file.chunks().isEmpty()) {
+                                needs.merge(
+                                        file.name(),
+                                        new FileRequirement(Set.of(file), 0, users),
+                                        FileRequirement::and);
+                            }
+                            for (Chunk chunk : file.chunks()) {
+                                needs.merge(
+                                        chunk.name(file.name()),
+                                        new FileRequirement(Set.of(), chunk.bytes(), users),
+                                        FileRequirement::and);
+                            }
+                        });
         return needs;
     }
 
-    /** Returns the requirement for a single file reference. */
-    static FileRequirement of(StoredFile file) {
-        return new FileRequirement(
-                new TreeMap<>(Map.of(file.bytes(), file.checksum())), new TreeSet<>());
+    /**
+     * Returns the files that any restore can need, each with the backups that end in a state that
+     * needs it.
+     */
+    static Map<StoredFile, SortedSet<Long>> usersOf(List<StoredBackup> backups) {
+        Map<StoredFile, SortedSet<Long>> users = new HashMap<>();
+        for (StoredBackup backup : backups) {
+            backup.allFiles()
+                    .forEach(
+                            file ->
+                                    users.computeIfAbsent(file, _ -> new TreeSet<>())
+                                            .add(backup.number()));
+        }
+        for (History history : History.all(backups)) {
+            history.parts().forEach(part -> users.putIfAbsent(part.file(), new TreeSet<>()));
+        }
+        return users;
     }
 
-    private static SortedSet<Long> add(StoredFile file, Map<String, FileRequirement> needs) {
-        FileRequirement need =
-                needs.computeIfAbsent(
-                        file.name(), _ -> new FileRequirement(new TreeMap<>(), new TreeSet<>()));
-        need.checksums().put(file.bytes(), file.checksum());
-        return need.backups();
+    private FileRequirement and(FileRequirement other) {
+        var both = new FileRequirement(new HashSet<>(prefixes), chunkBytes, new TreeSet<>(backups));
+        both.prefixes.addAll(other.prefixes);
+        both.backups.addAll(other.backups);
+        return both;
     }
 
-    /** Returns the length of the longest referenced prefix. */
+    /** Returns the number of bytes that backups refer to. */
     long bytes() {
-        return checksums.lastKey();
+        return prefixes.stream().mapToLong(StoredFile::bytes).max().orElse(chunkBytes);
+    }
+
+    /** Reads the object, and returns its corruption, if any. */
+    Optional<LogKVException.Corruption> check(ObjectStore objects, String name) throws IOException {
+        try {
+            if (prefixes.isEmpty()) {
+                objects.read(name);
+            } else {
+                checkPrefixes(objects.unchunked(name));
+            }
+            return Optional.empty();
+        } catch (LogKVException.Corruption problem) {
+            return Optional.of(problem);
+        }
+    }
+
+    private void checkPrefixes(ByteSource file) throws IOException {
+        CRC32C checksum = new CRC32C();
+        long checked = 0;
+        for (StoredFile prefix :
+                prefixes.stream().sorted(Comparator.comparingLong(StoredFile::bytes)).toList()) {
+            for (long at = checked; at < prefix.bytes(); at += Chunk.BYTES_MAX) {
+                checksum.update(file.read(at, Chunk.bytesAt(at, prefix.bytes())));
+            }
+            if ((int) checksum.getValue() != prefix.checksum()) {
+                throw new LogKVException.Corruption(
+                        prefix.name(),
+                        checked,
+                        "checksum mismatch in the bytes up to offset " + prefix.bytes());
+            }
+            checked = prefix.bytes();
+        }
     }
 }

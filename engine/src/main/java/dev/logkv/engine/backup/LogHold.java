@@ -30,12 +30,12 @@ final class LogHold {
     /**
      * Creates a handle on the hold, which need not exist.
      *
-     * @param repository the repository's path; each repository has its own hold
+     * @param repository the repository's path or URL; each repository has its own hold
      */
-    LogHold(FileSystem fileSystem, Path store, Path repository) {
+    LogHold(FileSystem fileSystem, Path store, String repository) {
         this.fileSystem = fileSystem;
         this.store = store;
-        this.name = name(repository.toString());
+        this.name = name(repository);
     }
 
     private static String name(String repository) {

@@ -1,7 +1,6 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
-import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.fs.Cleanup;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +33,12 @@ final class LogTail implements AutoCloseable {
     /** The minimum idle time before a bulk load that justifies an extra backup, in milliseconds. */
     private static final long IDLE_MILLIS = 60_000;
 
+    /**
+     * How often an object store, which charges for requests, is told that the store is still idle,
+     * in milliseconds.
+     */
+    private static final long HEARTBEAT_MILLIS = 60_000;
+
     /** Thrown if the store deleted a segment before it was copied. */
     static final class SegmentGone extends IOException {
 
@@ -45,12 +49,15 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    private final Directory repository;
+    private final Repository repository;
     private final Directory store;
     private final LogFiles log;
     private final LogIntake intake;
     private final BatchReader batches;
     private StoredBackup backup;
+
+    /** The time up to which the backup has all writes; it may not have been recorded. */
+    private long completeMillis;
 
     // The checksum of the last batch read.
     private int lastChecksum;
@@ -62,17 +69,13 @@ final class LogTail implements AutoCloseable {
      * @param store opened for reading, with the shared readers' lock; closed with this object
      * @throws LogGap if the store no longer has the log from the end of the backup
      */
-    private LogTail(Directory repository, Directory store, StoredBackup backup) throws IOException {
+    private LogTail(Repository repository, Directory store, StoredBackup backup)
+            throws IOException {
         this.repository = repository;
         this.store = store;
         this.backup = backup;
         this.log = LogFiles.of(store);
-        this.intake =
-                new LogIntake(
-                        repository,
-                        backup.storeId(),
-                        RepositoryListing.of(repository),
-                        new FileCopier((_, _) -> {}, 0));
+        this.intake = new LogIntake(repository, backup.storeId(), store::newArena, Progress.none());
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();
@@ -90,7 +93,7 @@ final class LogTail implements AutoCloseable {
      * @return null if the store no longer has the log from there
      */
     static @Nullable LogTail open(
-            FileSystem fileSystem, Path store, Directory repository, StoredBackup backup)
+            FileSystem fileSystem, Path store, Repository repository, StoredBackup backup)
             throws IOException {
         Directory source = fileSystem.openDirectoryForReading(store);
         try {
@@ -108,15 +111,21 @@ final class LogTail implements AutoCloseable {
     /**
      * Copies the records that are durable by now, and returns the extended backup.
      *
+     * @param isLast whether to sync and copy the other records too
      * @throws LogGap if the store has not retained all of them
      */
-    StoredBackup copy(long nowMillis) throws IOException {
-        boolean isLonger = readOn(nowMillis);
+    StoredBackup copy(long nowMillis, boolean isLast) throws IOException {
+        boolean isLonger = readOn(nowMillis, isLast);
         if (!isLonger && batches.isBeforeLoad()) {
             throw new IOException(
                     "the log continues with a bulk load, which requires a new backup");
         }
-        return write(isLonger, nowMillis);
+        return write(
+                isLonger,
+                nowMillis,
+                isLast
+                        || repository.objects().isLocal()
+                        || Math.abs(nowMillis - backup.madeMillis()) >= HEARTBEAT_MILLIS);
     }
 
     /**
@@ -125,16 +134,16 @@ final class LogTail implements AutoCloseable {
      * @throws LogGap if the store has not retained all of them
      */
     void copyToLoad(long nowMillis) throws IOException {
-        boolean isLonger = readOn(nowMillis);
+        boolean isLonger = readOn(nowMillis, false);
         if (batches.isBeforeLoad()
                 && (isLonger || batches.loadedMillis() - backup.madeMillis() > IDLE_MILLIS)) {
-            write(isLonger, nowMillis);
+            write(isLonger, nowMillis, true);
         }
     }
 
-    /** See {@link SharedFiles#verify}. The listener may call {@link #copy}. */
-    Map<String, StoredFile> verifyFiles(ProgressListener listener) throws IOException {
-        return SharedFiles.verify(store, repository, backup.files(), listener);
+    /** Returns the time up to which the last {@link #copy} has all writes. */
+    long completeMillis() {
+        return completeMillis;
     }
 
     /** Returns whether a path still contains the store being tailed. */
@@ -157,9 +166,13 @@ final class LogTail implements AutoCloseable {
     }
 
     /** Reads the batches that are durable by now; returns whether there were any. */
-    private boolean readOn(long nowMillis) throws IOException {
+    private boolean readOn(long nowMillis, boolean isLast) throws IOException {
         refresh();
-        batches.syncAbandonedTail(store, nowMillis);
+        if (isLast) {
+            batches.syncTail();
+        } else {
+            batches.syncAbandonedTail(store, nowMillis);
+        }
         long before = batches.position().nextSequence();
         while (batches.next()) {
             lastChecksum =
@@ -176,21 +189,28 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Updates the backup file. It records the time even if the log has not grown, because a restore
-     * to that time needs it.
+     * Commits the backup.
+     *
+     * @param recordsTime whether to record the time even if the log has not grown, because a
+     *     restore to that time needs it.
      */
-    private StoredBackup write(boolean isLonger, long nowMillis) throws IOException {
+    private StoredBackup write(boolean isLonger, long nowMillis, boolean recordsTime)
+            throws IOException {
         // A batch that is written but not yet durable is not in the backup, so stop before its
         // time.
         long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
         List<String> feeds = LostFeeds.namesIn(store);
-        if (isLonger || knownMillis != backup.madeMillis() || !feeds.equals(backup.feeds())) {
+        if (isLonger
+                || (recordsTime && knownMillis != backup.madeMillis())
+                || !repository.contents().has(backup.number())
+                || !feeds.equals(backup.feeds())) {
             StoredBackup longer =
                     backup.with(isLonger ? parts() : backup.parts(), knownMillis, feeds);
             checkNotReplaced();
-            BackupWriter.write(repository, longer);
+            repository.commit(longer);
             backup = longer;
         }
+        completeMillis = knownMillis;
         return backup;
     }
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,20 +21,23 @@ final class RepositoryCheck {
 
     private RepositoryCheck() {}
 
-    static Backup.Verified run(Directory directory, ProgressListener listener) throws IOException {
-        RepositoryListing contents = RepositoryListing.of(directory);
-        if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
+    static Backup.Verified run(Repository repository, ProgressListener listener)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        if (contents.isEmpty()) {
             throw new IllegalArgumentException(
-                    "there are no backups in %s: none was completed".formatted(directory.path()));
+                    "there are no backups in %s: none was completed"
+                            .formatted(repository.objects().storage().location()));
         }
         SortedMap<String, FileRequirement> needs = FileRequirement.ofAll(contents.backups());
         long bytes = needs.values().stream().mapToLong(FileRequirement::bytes).sum();
-        FileCheck check = new FileCheck(directory, new FileCopier(listener, bytes));
-        Map<String, LogKVException.Corruption> damage = damage(needs, needs.keySet(), check);
-        RepositoryListing present = RepositoryListing.of(directory);
+        Progress progress = new Progress(listener, bytes);
+        Map<String, LogKVException.Corruption> damage =
+                damage(needs, needs.keySet(), repository.objects(), progress);
+        RepositoryListing present = repository.reload();
         SortedMap<String, FileRequirement> presentNeeds = FileRequirement.ofAll(present.backups());
         if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
-            damage = damage(presentNeeds, damage.keySet(), check);
+            damage = damage(presentNeeds, damage.keySet(), repository.objects(), progress);
         }
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
         damage.forEach(
@@ -62,15 +64,25 @@ final class RepositoryCheck {
      * Checks those of the named files that are needed, and returns their corruption by file name.
      */
     private static SortedMap<String, LogKVException.Corruption> damage(
-            SortedMap<String, FileRequirement> needs, Set<String> names, FileCheck check)
+            SortedMap<String, FileRequirement> needs,
+            Set<String> names,
+            ObjectStore objects,
+            Progress progress)
             throws IOException {
         SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
-        for (String name : names) {
-            FileRequirement need = needs.get(name);
-            LogKVException.Corruption problem = need == null ? null : check.problemOf(name, need);
-            if (problem != null) {
-                damage.put(name, problem);
+        try (Transfers transfers = objects.transfers(progress)) {
+            for (String name : names) {
+                FileRequirement need = needs.get(name);
+                if (need != null) {
+                    transfers.submit(
+                            () -> need.check(objects, name),
+                            problem -> {
+                                problem.ifPresent(found -> damage.put(name, found));
+                                progress.add(need.bytes());
+                            });
+                }
             }
+            transfers.finish();
         }
         return damage;
     }
@@ -79,9 +91,6 @@ final class RepositoryCheck {
     private static boolean isSound(
             RepositoryListing contents, StoredBackup backup, Set<String> lost) {
         return RestorePlan.toEndOf(backup, contents).stream()
-                .anyMatch(
-                        plan ->
-                                plan.allFiles().stream()
-                                        .noneMatch(file -> lost.contains(file.name())));
+                .anyMatch(plan -> !plan.needsAny(lost));
     }
 }

@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The naming scheme of the files in a repository. An immutable file has its length and checksum in
- * its name. A log segment can grow, so it has a variant number instead, which distinguishes
+ * The names by which backups refer to files. Up to format version 2, these are also the names of
+ * the objects; since then, those are {@link Chunk}s. An immutable file has its length and checksum
+ * in its name. A log segment can grow, so it has a variant number instead, which distinguishes
  * segments with the same number but different contents.
  *
  * <pre>
@@ -41,23 +42,21 @@ final class RepositoryFiles {
      * Returns the repository name of an immutable file.
      *
      * @param name the file's name in the store
-     * @param variant 1, unless a different file has the same length and checksum
      */
-    static String wholeName(String name, long bytes, int checksum, int variant) {
+    static String wholeName(String name, long bytes, int checksum) {
         int dot = name.indexOf('.');
         return String.format(
                 Locale.ROOT,
-                "%s-%d-%08x%s%s",
+                "%s-%d-%08x%s",
                 name.substring(0, dot),
                 bytes,
                 checksum,
-                variant == 1 ? "" : "-" + variant,
                 name.substring(dot));
     }
 
-    /** Returns the checksum in the name of an immutable file. */
-    static int checksum(String name) {
-        return Integer.parseUnsignedInt(name.split("[-.]", -1)[2], 16);
+    /** Returns whether an object is a chunk with the metadata of a backup. */
+    static boolean isBackupChunk(String name) {
+        return name.endsWith(BACKUP) && Chunk.isName(name);
     }
 
     /**
@@ -100,6 +99,8 @@ final class RepositoryFiles {
         String finished =
                 isUnfinished(name) ? name.substring(0, name.length() - UNFINISHED.length()) : name;
         return isStored(finished)
+                || Chunk.isName(finished)
+                || Head.isName(finished)
                 || backupNumber(finished).isPresent()
                 || (isUnfinished(name) && finished.matches("[0-9]{12}\\.(table|values)"));
     }

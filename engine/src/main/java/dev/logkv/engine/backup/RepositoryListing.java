@@ -1,77 +1,74 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * A point-in-time listing of a backup repository: its files, backups and timelines.
+ * A point-in-time listing of a backup repository: its backups and timelines.
  *
- * @param names the names of all files
  * @param backups the readable backups, oldest first
  * @param timelines the timelines of these backups
  * @param damaged the errors of the backups whose {@code .backup} file is corrupt, by number
  */
 record RepositoryListing(
-        List<String> names,
         List<StoredBackup> backups,
         List<Timeline> timelines,
         SortedMap<Long, LogKVException.Corruption> damaged) {
 
-    /**
-     * Lists a repository. Reads only the {@code .backup} files.
-     *
-     * @throws LogKVException.UnsupportedFormat if a newer release wrote one
-     */
-    static RepositoryListing of(Directory directory) throws IOException {
-        RepositoryListing contents = null;
-        List<String> names = directory.list();
-        while (contents == null) {
-            List<String> before = names;
-            contents = read(directory, before);
-            names = directory.list();
-            if (!finished(names).equals(finished(before))) {
-                contents = null; // a backup was created or deleted concurrently
-            }
+    /** Collects backups in any order. Not thread-safe. */
+    static final class Builder {
+        private final SortedMap<Long, StoredBackup> backups = new TreeMap<>();
+        private final SortedMap<Long, LogKVException.Corruption> damaged = new TreeMap<>();
+        private final Map<StoredFile, StoredFile> files = new HashMap<>();
+
+        /**
+         * Adds or replaces a backup. Returns an equal one that shares the memory of its files with
+         * the others.
+         */
+        StoredBackup add(StoredBackup backup) {
+            StoredBackup shared =
+                    backup.withFiles(
+                            backup.files().stream()
+                                    .map(file -> files.computeIfAbsent(file, _ -> file))
+                                    .toList());
+            backups.put(backup.number(), shared);
+            return shared;
         }
-        return contents;
+
+        void addDamaged(long number, LogKVException.Corruption problem) {
+            damaged.put(number, problem);
+        }
+
+        RepositoryListing build() {
+            return of(List.copyOf(backups.values()), new TreeMap<>(damaged));
+        }
     }
 
-    private static List<String> finished(List<String> names) {
-        return names.stream().filter(name -> !RepositoryFiles.isUnfinished(name)).toList();
+    private static RepositoryListing of(
+            List<StoredBackup> backups, SortedMap<Long, LogKVException.Corruption> damaged) {
+        return new RepositoryListing(backups, Timeline.all(backups), damaged);
     }
 
-    private static RepositoryListing read(Directory directory, List<String> names)
-            throws IOException {
-        List<StoredBackup> backups = new ArrayList<>();
-        SortedMap<Long, LogKVException.Corruption> damaged = new TreeMap<>();
-        for (String name : names) {
-            long number = RepositoryFiles.backupNumber(name).orElse(0);
-            if (number > 0) {
-                try (StoreFile file = directory.openIfPresent(name)) {
-                    if (file != null) {
-                        backups.add(BackupFormat.read(content(file), number));
-                    }
-                } catch (LogKVException.Corruption problem) {
-                    damaged.put(number, problem);
-                }
-            }
-        }
-        return new RepositoryListing(names, List.copyOf(backups), Timeline.all(backups), damaged);
+    /** Returns this listing with a backup added or replaced. */
+    RepositoryListing with(StoredBackup backup) {
+        return of(
+                Stream.concat(
+                                backups.stream().filter(other -> other.number() != backup.number()),
+                                Stream.of(backup))
+                        .sorted(Comparator.comparingLong(StoredBackup::number))
+                        .toList(),
+                damaged);
     }
 
-    static byte[] content(StoreFile file) throws IOException {
-        byte[] bytes = new byte[Math.toIntExact(file.size())];
-        if (file.read(0, MemorySegment.ofArray(bytes)) < bytes.length) {
-            throw new IOException("cannot read all of " + file.name());
-        }
-        return bytes;
+    /** Returns whether there is no backup, not even a corrupt one. */
+    boolean isEmpty() {
+        return backups.isEmpty() && damaged.isEmpty();
     }
 
     /** Returns whether a readable backup has the given number. */

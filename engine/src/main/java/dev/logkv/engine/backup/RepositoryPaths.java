@@ -1,36 +1,91 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.BackupCipher;
+import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.retention.LostFeeds;
+import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a repository's directory, and validates source and target paths against it before anything
- * is written. Engine threads only.
+ * Opens a repository, and validates source and target paths against it before anything is written.
+ * Engine threads only.
  *
- * @param path the repository's directory
+ * @param cipher null if the repository is not encrypted
  * @param isAdopting whether a store that is backed up replaces all stores backed up there before
+ * @param leader null unless the store is the leader among replicas
  */
-record RepositoryPaths(FileSystem fileSystem, Path path, boolean isAdopting) {
+record RepositoryPaths(
+        FileSystem fileSystem,
+        Scheduler scheduler,
+        RepositorySite site,
+        @Nullable BackupCipher cipher,
+        boolean isAdopting,
+        @Nullable ShardLeader leader) {
+
+    RepositoryPaths adopting() {
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, leader);
+    }
+
+    RepositoryPaths encrypted(BackupCipher other) {
+        return new RepositoryPaths(fileSystem, scheduler, site, other, isAdopting, leader);
+    }
+
+    RepositoryPaths shard(int number) {
+        return new RepositoryPaths(
+                fileSystem, scheduler, site.shard(number), cipher, isAdopting, leader);
+    }
+
+    RepositoryPaths ledBy(ShardLeader other) {
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, other);
+    }
+
+    /** Returns whether a directory has a store, other than an interrupted restore. */
+    boolean hasStore(Path store) throws IOException {
+        StoreAdmin.checkNotInterrupted(fileSystem, store);
+        if (!fileSystem.isDirectory(store)) {
+            return false;
+        }
+        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
+            return !StoredManifest.isRestoring(directory)
+                    && StoredManifest.newestNumber(directory) > 0;
+        }
+    }
+
+    /** See {@link dev.logkv.Backup#cluster}. */
+    Optional<UUID> cluster() throws IOException {
+        try (Repository repository =
+                site instanceof RepositorySite.Remote(BackupStorage storage)
+                        ? on(storage)
+                        : openIfPresent(false)) {
+            return repository == null ? Optional.empty() : repository.cluster();
+        }
+    }
+
+    /** Parses a path that a backup has recorded. */
+    Path parse(String path) {
+        return site instanceof RepositorySite.Local(Path own)
+                ? own.getFileSystem().getPath(path)
+                : Path.of(path);
+    }
 
     /** Checks that a store exists, and that neither it nor the repository contains the other. */
     void checkSource(Path store) throws IOException {
-        StoreAdmin.checkNotInterrupted(fileSystem, store);
-        boolean isThere = fileSystem.isDirectory(store);
-        if (isThere) {
-            try (Directory directory = fileSystem.openDirectoryForReading(store)) {
-                isThere = StoredManifest.newestNumber(directory) > 0;
-            }
-        }
-        if (!isThere) {
+        if (!hasStore(store)) {
             throw new IllegalArgumentException("there is no store in " + store);
+        }
+        if (!(site instanceof RepositorySite.Local(Path path))) {
+            return;
         }
         Path repository = fileSystem.realPath(path);
         Path original = fileSystem.realPath(store);
@@ -50,63 +105,98 @@ record RepositoryPaths(FileSystem fileSystem, Path path, boolean isAdopting) {
 
     /** Checks that a store can be restored into a directory. */
     void checkTarget(Path target) throws IOException {
-        if (fileSystem.realPath(target).startsWith(fileSystem.realPath(path))) {
+        if (site instanceof RepositorySite.Local(Path path)
+                && fileSystem.realPath(target).startsWith(fileSystem.realPath(path))) {
             throw new IllegalArgumentException(
                     "cannot restore to %s, which is inside the backup directory".formatted(target));
         }
         if (fileSystem.isDirectory(target)) {
             try (Directory directory = fileSystem.openDirectoryForReading(target)) {
-                StoreRestore.checkEmpty(directory);
+                StoreRestore.checkEmpty(fileSystem, directory);
             }
         }
     }
 
     /** Opens the repository for reading. */
-    Directory open() throws IOException {
-        if (!fileSystem.isDirectory(path)) {
-            throw nothing();
-        }
-        Directory directory = fileSystem.openDirectoryForReading(path);
-        if (directory.list().stream().noneMatch(RepositoryFiles::isOwn)) {
-            directory.close();
-            throw nothing();
-        }
-        return directory;
+    Repository open() throws IOException {
+        return require(openIfPresent(false));
     }
 
-    /** Opens the repository for reading, and blocks the deletion of backups until it is closed. */
-    Directory openShared() throws IOException {
-        Directory directory = open();
+    /**
+     * Opens the repository for reading. In a directory, that blocks the deletion of backups until
+     * it is closed.
+     */
+    Repository openShared() throws IOException {
+        return require(openIfPresent(true));
+    }
+
+    private Repository require(@Nullable Repository repository) {
+        if (repository == null) {
+            throw new IllegalArgumentException("there are no backups in " + site.text());
+        }
+        return repository;
+    }
+
+    /** Opens the repository for reading, or returns null if there is none. */
+    @Nullable Repository openIfPresent(boolean isShared) throws IOException {
+        return switch (site) {
+            case RepositorySite.Local(Path path) ->
+                    fileSystem.isDirectory(path) ? openDirectory(path, isShared) : null;
+            case RepositorySite.Remote(BackupStorage storage) -> {
+                Repository repository = on(storage);
+                yield repository.contents().isEmpty() ? null : repository;
+            }
+        };
+    }
+
+    private @Nullable Repository openDirectory(Path path, boolean isShared) throws IOException {
+        Directory directory = fileSystem.openDirectoryForReading(path);
         try {
-            directory.share();
-        } catch (IOException noLocks) {
-            // A medium without locks must stay restorable; checksums detect a file that changes.
+            if (directory.list().stream().noneMatch(RepositoryFiles::isOwn)) {
+                directory.close();
+                return null;
+            }
+            if (isShared) {
+                share(directory);
+            }
+            return on(new DirectoryStorage(directory));
         } catch (Throwable failure) {
             Cleanup.after(failure, directory::close);
             throw failure;
         }
-        return directory;
     }
 
-    private IllegalArgumentException nothing() {
-        return new IllegalArgumentException("there are no backups in " + path);
+    private static void share(Directory directory) {
+        try {
+            directory.share();
+        } catch (IOException noLocks) {
+            // A medium without locks must stay restorable; checksums detect a file that changes.
+        }
     }
 
     /**
-     * Opens and locks the repository for writing. A non-empty directory that is not a repository is
-     * left untouched.
+     * Opens the repository for a writer, which must {@linkplain Repository#claim claim} it next. A
+     * directory is created and locked.
      */
-    Directory openLocked() throws IOException {
+    Repository openLocked() throws IOException {
+        return switch (site) {
+            case RepositorySite.Local(Path path) -> lock(path);
+            case RepositorySite.Remote(BackupStorage storage) -> on(storage);
+        };
+    }
+
+    /** A non-empty directory that is not a repository is left untouched. */
+    private Repository lock(Path path) throws IOException {
         Directory directory = fileSystem.openDirectory(path);
         try {
             Sweep.checkOwn(directory);
             directory.lock();
-            return directory;
+            Sweep.unfinished(directory);
+            return on(new DirectoryStorage(directory));
         } catch (LogKVException.Locked other) {
             Cleanup.after(other, directory::close);
             throw new LogKVException.Locked(
-                    ("another call is making or deleting backups in %s; wait for it,"
-                                    + " or stop it if it is a continuous backup")
+                    "another call is making or deleting backups in %s; wait for it, or stop it if it is a continuous backup"
                             .formatted(path),
                     other);
         } catch (Throwable failure) {
@@ -115,8 +205,17 @@ record RepositoryPaths(FileSystem fileSystem, Path path, boolean isAdopting) {
         }
     }
 
+    private Repository on(BackupStorage storage) throws IOException {
+        return new Repository(new ObjectStore(storage, cipher, scheduler), leader != null);
+    }
+
     /** Returns this repository's hold on a store's log. */
     LogHold hold(Path store) throws IOException {
-        return new LogHold(fileSystem, store, fileSystem.realPath(path));
+        return new LogHold(
+                fileSystem,
+                store,
+                site instanceof RepositorySite.Local(Path path)
+                        ? fileSystem.realPath(path).toString()
+                        : site.text());
     }
 }

@@ -1,12 +1,12 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ record RestorePlan(
      * @throws LogKVException.Corruption if the required backup file is corrupt
      */
     static List<RestorePlan> all(
-            Directory repository,
+            Repository repository,
             RepositoryListing contents,
             RestorePoint point,
             int line,
@@ -58,7 +58,7 @@ record RestorePlan(
 
     /** Returns the newest backup, or throws if there is none or its file is corrupt. */
     static StoredBackup newest(RepositoryListing contents) {
-        if (contents.backups().isEmpty() && contents.damaged().isEmpty()) {
+        if (contents.isEmpty()) {
             throw new IllegalArgumentException("there is no backup yet");
         }
         long newest = contents.backups().isEmpty() ? 0 : contents.backups().getLast().number();
@@ -159,6 +159,14 @@ record RestorePlan(
         List<StoredFile> all = new ArrayList<>(files);
         log.forEach(part -> all.add(part.file()));
         return all;
+    }
+
+    /** Returns whether the plan needs any of the named objects. */
+    boolean needsAny(Set<String> objects) {
+        return !objects.isEmpty()
+                && allFiles().stream()
+                        .flatMap(file -> file.objects().stream())
+                        .anyMatch(objects::contains);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
@@ -19,15 +20,15 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a {@link RestorePlan} by copying its files from the repository into a new store. All
- * files must have been verified before the first one is copied, and the manifest is written last.
+ * Executes a {@link RestorePlan} by copying its files from the repository into a new store. Each
+ * file is verified as it arrives. The manifest is written last, and a failure deletes everything.
  * Engine threads only.
  */
 final class StoreRestore {
@@ -38,43 +39,37 @@ final class StoreRestore {
         void run() throws IOException;
     }
 
-    /**
-     * A file of the new store.
-     *
-     * @param bytes how much of the stored file is copied
-     * @param length the length to which the copy is extended with zeros
-     */
-    private record Target(StoredFile stored, long bytes, long length) {}
-
     private final FileSystem fileSystem;
-    private final Directory repository;
+    private final Repository repository;
     private final RestorePlan plan;
     private final List<String> feeds;
     private final long nowMillis;
-    private final FileCopier copier;
+    private final Progress progress;
+
+    /** The file that is being written. */
+    private @Nullable StoreFile copy;
 
     /**
      * Prepares a restore.
      *
-     * @param plan a plan whose files were {@linkplain FileCheck#soundOf verified}
      * @param feeds the names of the feeds to mark as lost in the new store
      */
     StoreRestore(
             FileSystem fileSystem,
-            Directory repository,
+            Repository repository,
             RestorePlan plan,
             List<String> feeds,
             long nowMillis,
-            FileCopier copier) {
+            ProgressListener listener) {
         this.feeds = feeds;
         this.nowMillis = nowMillis;
         this.fileSystem = fileSystem;
         this.repository = repository;
         this.plan = plan;
-        this.copier = copier;
+        this.progress = new Progress(listener, bytes(plan));
     }
 
-    /** Returns the number of bytes to read in order to verify or copy the files of a plan. */
+    /** Returns the number of bytes to read in order to copy the files of a plan. */
     static long bytes(RestorePlan plan) {
         return plan.allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
@@ -89,15 +84,15 @@ final class StoreRestore {
      */
     LogEnd run(Path target, UUID branch, Last last) throws IOException {
         boolean isNew = !fileSystem.isDirectory(target);
-        LogEnd end = end();
+        LogEnd end;
         try (Directory directory = fileSystem.openDirectory(target)) {
-            checkEmpty(directory); // before the lock file is created
+            checkEmpty(fileSystem, directory); // before the lock file is created
             directory.lock();
-            checkEmpty(directory);
+            checkEmpty(fileSystem, directory);
             deleteAll(directory);
             try {
-                checkSpace(directory, end);
-                copyAll(directory, end, branch);
+                checkSpace(directory);
+                end = copyAll(directory, branch);
                 last.run();
                 directory.delete(StoredManifest.RESTORING);
                 directory.sync();
@@ -114,9 +109,17 @@ final class StoreRestore {
         return end;
     }
 
-    /** Checks that a directory is empty, or contains only an interrupted restore. */
-    static void checkEmpty(Directory directory) throws IOException {
-        if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
+    /**
+     * Checks that a directory is empty or a new volume, or contains only an interrupted restore.
+     */
+    static void checkEmpty(FileSystem fileSystem, Directory directory) throws IOException {
+        boolean isEmpty =
+                directory.isEmpty()
+                        || (directory.list().isEmpty()
+                                && fileSystem
+                                        .subdirectories(directory.path())
+                                        .equals(List.of("lost+found")));
+        if (!isEmpty && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
                     directory.path() + " is not empty; restore into a new or empty directory");
         }
@@ -130,30 +133,11 @@ final class StoreRestore {
         cleanup.finish();
     }
 
-    /** Finds the restore point in the last part of the log. */
-    private LogEnd end() throws IOException {
-        StoredPart last = plan.log().getLast();
-        try (StoreFile file = repository.open(last.file().name());
-                Arena arena = repository.newArena()) {
-            MemorySegment bytes = file.map(last.file().bytes(), false, arena);
-            SegmentHeader header = SegmentHeader.read(bytes, file.name(), last.number());
-            RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
-            LogEnd end =
-                    new LogEnd(SegmentHeader.BYTES, header.firstSequence(), header.createdMillis());
-            while (records.next() && records.nextSequence() - 1 <= plan.sequence()) {
-                if (records.operations() > 0) {
-                    end = new LogEnd(records.end(), records.nextSequence(), records.timeMillis());
-                }
-            }
-            return end;
-        }
-    }
-
-    private void checkSpace(Directory directory, LogEnd end) throws IOException {
-        long needed = 0;
-        for (Target target : targets(end)) {
-            needed += target.length();
-        }
+    /**
+     * The unused ends of log segments take further space, which is known only once they are read.
+     */
+    private void checkSpace(Directory directory) throws IOException {
+        long needed = bytes(plan);
         long free = directory.freeBytes();
         if (free < needed) {
             throw new LogKVException.OutOfSpace(
@@ -167,13 +151,26 @@ final class StoreRestore {
         }
     }
 
-    private void copyAll(Directory directory, LogEnd end, UUID branch) throws IOException {
+    private LogEnd copyAll(Directory directory, UUID branch) throws IOException {
         directory.create(StoredManifest.RESTORING).close();
         directory.sync();
-        for (Target target : targets(end)) {
-            copy(target, directory);
+        // The log is first, because a running backup replaces its newest chunks.
+        LogEnd end = copyLast(directory);
+        try (var downloads = new Downloads(repository.objects(), progress)) {
+            for (StoredPart part : plan.log().reversed().subList(1, plan.log().size())) {
+                // The next segment is chained to the header of one without records.
+                boolean mayShrink = part.file().bytes() > SegmentHeader.BYTES;
+                downloads.add(part.file(), writer(directory, part.file(), mayShrink));
+            }
+            for (StoredFile file : plan.files()) {
+                downloads.add(file, writer(directory, file, false));
+            }
+            downloads.finish();
+        } finally {
+            if (copy != null) {
+                copy.close();
+            }
         }
-        markEnd(plan.log().getLast().file(), end, directory);
         LostFeeds.mark(directory, plan.backup().storeId(), feeds, nowMillis);
         directory.sync();
         Manifest.create(
@@ -182,70 +179,66 @@ final class StoreRestore {
                         plan.backup().hashSeed(),
                         plan.version().in(branch))
                 .close();
+        return end;
     }
 
-    private List<Target> targets(LogEnd end) throws IOException {
-        List<Target> targets = new ArrayList<>();
-        for (StoredFile file : plan.files()) {
-            targets.add(new Target(file, file.bytes(), fullLength(file)));
-        }
-        for (StoredPart part : plan.log().subList(0, plan.log().size() - 1)) {
-            StoredFile file = part.file();
-            // The next segment is chained to the header of one without records.
-            boolean isEmpty = file.bytes() == SegmentHeader.BYTES;
-            targets.add(
-                    isEmpty
-                            ? new Target(file, file.bytes(), fullLength(file))
-                            : fitted(file, file.bytes()));
-        }
-        targets.add(fitted(plan.log().getLast().file(), end.usedBytes()));
-        return targets;
-    }
-
-    private Target fitted(StoredFile segment, long usedBytes) throws IOException {
-        long capacity = fullLength(segment);
-        boolean isOversized = SegmentSizes.isOversized(capacity, usedBytes);
-        return new Target(
-                segment, usedBytes, isOversized ? SegmentCopy.capacityFor(usedBytes) : capacity);
-    }
-
-    private void copy(Target target, Directory directory) throws IOException {
-        StoredFile stored = target.stored();
-        long bytes = target.bytes();
-        try (StoreFile source = repository.open(stored.name());
-                StoreFile copy = directory.create(RepositoryFiles.storeName(stored.name()))) {
-            CRC32C checksum = new CRC32C();
-            copier.copy(source, 0, bytes, copy, checksum);
-            copier.read(source, bytes, stored.bytes(), checksum);
-            if ((int) checksum.getValue() != stored.checksum()) {
+    /** Copies the last part of the log up to the restore point, and marks it as durable. */
+    private LogEnd copyLast(Directory directory) throws IOException {
+        StoredPart last = plan.log().getLast();
+        try (Arena arena = Arena.ofConfined();
+                StoreFile file = directory.create(RepositoryFiles.storeName(last.file().name()))) {
+            MemorySegment bytes = Downloads.load(repository.objects(), last.file(), arena);
+            SegmentHeader header = SegmentHeader.read(bytes, last.file().name(), last.number());
+            RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
+            LogEnd end =
+                    new LogEnd(SegmentHeader.BYTES, header.firstSequence(), header.createdMillis());
+            while (records.next() && records.nextSequence() - 1 <= plan.sequence()) {
+                if (records.operations() > 0) {
+                    end = new LogEnd(records.end(), records.nextSequence(), records.timeMillis());
+                }
+            }
+            if (records.nextSequence() - 1 < plan.sequence()) {
                 throw new LogKVException.Corruption(
-                        stored.name(), 0, "the file has changed while it was copied");
+                        last.file().name(), records.end(), records.stop());
             }
-            if (target.length() != fullLength(stored)) {
-                SegmentHeader header = header(copy).withCapacity(target.length());
-                copy.write(0, MemorySegment.ofArray(header.toBytes()));
-            }
-            copy.allocate(bytes, target.length());
-            copy.fsync();
+            file.write(0, bytes.asSlice(0, end.usedBytes()));
+            extend(file, end.usedBytes(), true);
+            file.write(end.usedBytes(), EndMark.of(header(file), end));
+            file.fsync();
+            progress.add(bytes.byteSize());
+            return end;
         }
     }
 
-    private void markEnd(StoredFile stored, LogEnd end, Directory directory) throws IOException {
-        String name = RepositoryFiles.storeName(stored.name());
-        try (StoreFile copy = directory.open(name)) {
-            copy.write(end.usedBytes(), EndMark.of(header(copy), end));
-            copy.fsync();
-        }
+    private Downloads.Target writer(Directory directory, StoredFile stored, boolean mayShrink) {
+        return (offset, piece) -> {
+            if (offset == 0) {
+                copy = directory.create(RepositoryFiles.storeName(stored.name()));
+            }
+            StoreFile file = Objects.requireNonNull(copy);
+            file.write(offset, piece);
+            if (offset + piece.byteSize() == stored.bytes()) {
+                if (RepositoryFiles.isLog(stored.name())) {
+                    extend(file, stored.bytes(), mayShrink);
+                }
+                file.fsync();
+                file.close();
+            }
+        };
     }
 
-    /** Returns a file's size in the original store, which for a log segment is its capacity. */
-    private long fullLength(StoredFile stored) throws IOException {
-        if (!RepositoryFiles.isLog(stored.name())) {
-            return stored.bytes();
+    /**
+     * Extends a log segment with zeros to its capacity, which is first reduced if much of it is
+     * unused.
+     */
+    private static void extend(StoreFile segment, long usedBytes, boolean mayShrink)
+            throws IOException {
+        SegmentHeader header = header(segment);
+        if (mayShrink && SegmentSizes.isOversized(header.capacity(), usedBytes)) {
+            header = header.withCapacity(SegmentCopy.capacityFor(usedBytes));
+            segment.write(0, MemorySegment.ofArray(header.toBytes()));
         }
-        try (StoreFile file = repository.open(stored.name())) {
-            return header(file).capacity();
-        }
+        segment.allocate(usedBytes, header.capacity());
     }
 
     private static SegmentHeader header(StoreFile file) throws IOException {

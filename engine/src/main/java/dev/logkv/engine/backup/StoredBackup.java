@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +70,22 @@ record StoredBackup(
                 isExtra, feedNames);
     }
 
+    /** Returns a copy of this backup with an equal list of files. */
+    StoredBackup withFiles(List<StoredFile> equal) {
+        return new StoredBackup(
+                number,
+                storeId,
+                hashSeed,
+                madeMillis,
+                heldBytes,
+                version,
+                equal,
+                parts,
+                lineage,
+                isExtra,
+                feeds);
+    }
+
     /** Returns the same state as an extra backup with another number. */
     StoredBackup asExtra(long other, Lineage present) {
         return new StoredBackup(
@@ -100,14 +115,9 @@ record StoredBackup(
         return with(parts.subList(first, parts.size()), madeMillis, feeds);
     }
 
-    /**
-     * Returns the names of all referenced files, including the parts that connect to earlier
-     * backups.
-     */
-    Set<String> allNames() {
-        return Stream.concat(files.stream(), parts.stream().map(StoredPart::file))
-                .map(StoredFile::name)
-                .collect(Collectors.toSet());
+    /** Returns all referenced files, including the parts that connect to earlier backups. */
+    Stream<StoredFile> references() {
+        return Stream.concat(files.stream(), parts.stream().map(StoredPart::file));
     }
 
     /** Returns the position at which the store's log continues after this backup. */
@@ -151,7 +161,7 @@ record StoredBackup(
         return allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
 
-    /** Returns the total referenced size of the files in {@link #allNames}. */
+    /** Returns the total referenced size of the files in {@link #references}. */
     long namedBytes() {
         Map<String, Long> named = new HashMap<>();
         files.forEach(file -> named.merge(file.name(), file.bytes(), Math::max));

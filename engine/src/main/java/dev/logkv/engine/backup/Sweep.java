@@ -2,7 +2,6 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.Backup;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -10,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Prunes old backups and deletes unreferenced files from a repository. A {@code .backup} file is
- * deleted before the files that it references. A crash therefore leaves only complete backups, plus
+ * Prunes old backups and deletes unreferenced files from a repository. A backup is removed from the
+ * catalog before the files that it references. A crash therefore leaves only complete backups, plus
  * garbage that the next sweep deletes. Engine threads only, with the repository locked.
  */
 final class Sweep {
@@ -36,102 +35,76 @@ final class Sweep {
     }
 
     /**
-     * Deletes the temporary files of an interrupted backup, and returns the repository's contents.
+     * Deletes the temporary files of an interrupted writer, and makes its other changes durable.
      */
-    static RepositoryListing unfinished(Directory directory) throws IOException {
-        for (String name : directory.list()) {
-            if (RepositoryFiles.isUnfinished(name) && RepositoryFiles.isOwn(name)) {
-                directory.delete(name);
-            }
-        }
-        return RepositoryListing.of(directory);
+    static void unfinished(Directory directory) throws IOException {
+        new DirectoryStorage(directory)
+                .delete(
+                        directory.list().stream()
+                                .filter(
+                                        name ->
+                                                RepositoryFiles.isUnfinished(name)
+                                                        && RepositoryFiles.isOwn(name))
+                                .toList());
     }
 
     /**
      * Deletes the files that no backup needs, unless a restore is running. A restore that starts
      * later needs none of them.
      */
-    static void unneeded(Directory directory) throws IOException {
-        Directory.Exclusion exclusion = directory.exclude();
-        if (exclusion != null) {
-            exclusion.close();
-            deleteUnneeded(directory);
-        }
+    static void unneeded(Repository repository) throws IOException {
+        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE);
+        repository.deleteDiscarded(Progress.none());
     }
 
     /**
-     * Deletes unneeded files and returns their total size. Does nothing while any backup file is
-     * corrupt, because that backup's needs are unknown.
-     */
-    private static long deleteUnneeded(Directory directory) throws IOException {
-        RepositoryListing contents = RepositoryListing.of(directory);
-        if (!contents.damaged().isEmpty()) {
-            return 0;
-        }
-        Set<String> named = new HashSet<>();
-        contents.backups().forEach(backup -> named.addAll(backup.allNames()));
-        long bytes = deleteAllBut(named, directory); // first, to free space on a full disk
-        return bytes + deleteAllBut(separate(contents, directory), directory);
-    }
-
-    /**
-     * Rewrites backups to remove the parts that connected them to deleted ones. Otherwise they
-     * would reference deleted files, whose names may later be reused.
+     * Removes all but the newest {@code keep} backups of each series, and discards the files that
+     * only those needed. Does nothing while a restore from a directory is running. {@link
+     * Repository#deleteDiscarded} must follow.
      *
-     * @return the names of the files that are still needed
+     * @param sinceMillis the backups from the first that reaches this time are kept too
      */
-    private static Set<String> separate(RepositoryListing contents, Directory directory)
+    static Backup.Pruned prune(Repository repository, int keep, long sinceMillis)
             throws IOException {
-        Set<String> needed = new HashSet<>(FileRequirement.ofAll(contents.backups()).keySet());
-        for (StoredBackup backup : contents.backups()) {
+        List<Long> expired = expired(repository.contents(), keep, sinceMillis);
+        if (!repository.remove(expired)) {
+            return new Backup.Pruned(0, 0, !expired.isEmpty());
+        }
+        if (!repository.contents().damaged().isEmpty()) {
+            return new Backup.Pruned(expired.size(), 0); // what a corrupt backup needs is unknown
+        }
+        // A full disk needs space before backups can be rewritten.
+        long bytes = repository.objects().isLocal() ? repository.discardUnreferenced() : 0;
+        separate(repository);
+        return new Backup.Pruned(expired.size(), bytes + repository.discardUnreferenced());
+    }
+
+    /** Rewrites backups to remove the parts that connected them to deleted ones. */
+    private static void separate(Repository repository) throws IOException {
+        List<StoredBackup> backups = repository.contents().backups();
+        Set<String> needed = new HashSet<>();
+        FileRequirement.usersOf(backups).keySet().forEach(file -> needed.add(file.name()));
+        for (StoredBackup backup : backups) {
             StoredBackup separated = backup.fromFirstOf(needed);
             if (separated.parts().size() < backup.parts().size()) {
-                BackupWriter.write(directory, separated);
+                repository.commit(separated);
             }
-            needed.addAll(separated.allNames());
+            separated.references().forEach(file -> needed.add(file.name()));
         }
-        return needed;
-    }
-
-    private static long deleteAllBut(Set<String> needed, Directory directory) throws IOException {
-        long bytes = 0;
-        for (String name : directory.list()) {
-            if (RepositoryFiles.isStored(name) && !needed.contains(name)) {
-                try (StoreFile file = directory.open(name)) {
-                    bytes += file.size();
-                }
-                directory.delete(name);
-            }
-        }
-        return bytes;
-    }
-
-    /**
-     * Deletes all but the newest {@code keep} backups of each series, and the files that only the
-     * deleted ones needed. Deletes nothing while a restore is running.
-     */
-    static Backup.Pruned prune(Directory directory, int keep) throws IOException {
-        List<Long> expired = expired(RepositoryListing.of(directory), keep);
-        try (Directory.Exclusion exclusion = directory.exclude()) {
-            if (exclusion == null) {
-                return new Backup.Pruned(0, 0, !expired.isEmpty());
-            }
-            for (long number : expired) {
-                directory.delete(RepositoryFiles.backupName(number));
-            }
-        }
-        directory.sync();
-        return new Backup.Pruned(expired.size(), deleteUnneeded(directory));
     }
 
     /**
      * A corrupt backup does not count toward {@code keep}, and expires only once it is older than
      * the kept ones.
      */
-    private static List<Long> expired(RepositoryListing contents, int keep) {
+    private static List<Long> expired(RepositoryListing contents, int keep, long sinceMillis) {
         Set<Long> expired = new TreeSet<>();
         for (Series series : Series.all(contents.backups())) {
-            long oldest = series.oldestKept(keep);
+            long oldest =
+                    series.backups().stream()
+                            .filter(backup -> backup.knownMillis() >= sinceMillis)
+                            .mapToLong(StoredBackup::number)
+                            .reduce(series.oldestKept(keep), Math::min);
             series.backups().stream()
                     .map(StoredBackup::number)
                     .filter(number -> number < oldest)

@@ -2,7 +2,6 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.engine.backup.ClockReadings.Bounds;
 import dev.logkv.engine.backup.ClockReadings.Reading;
-import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ final class TimeSearch {
     /** The maximum number of sequence numbers listed in the error for an ambiguous time. */
     private static final int CROSSINGS_MAX = 8;
 
-    private final Directory repository;
+    private final Repository repository;
     private final RepositoryListing contents;
     private final long millis;
     private final long nowMillis;
@@ -31,7 +30,7 @@ final class TimeSearch {
      *
      * @param millis the target time
      */
-    TimeSearch(Directory repository, RepositoryListing contents, long millis, long nowMillis) {
+    TimeSearch(Repository repository, RepositoryListing contents, long millis, long nowMillis) {
         this.repository = repository;
         this.contents = contents;
         this.millis = millis;

@@ -1,10 +1,11 @@
 /**
- * Incremental backups and point-in-time recovery. A repository is a directory of tables and log
- * segments that its backups share, plus one metadata file per backup; see docs/format/backup.md.
- * {@link dev.logkv.engine.backup.BackupRepository} is the entry point: {@code BackupWriter} creates
- * backups, {@code RestorePlan} and {@code StoreRestore} restore them, and {@code Sweep} prunes
- * them. Backups read only the store's files, so another process may have the store open. File I/O
- * runs on engine threads, and changes to a repository require its lock.
+ * Incremental backups and point-in-time recovery. A repository is a directory or an object store
+ * with immutable chunks of tables and log segments, which its backups share, and a {@code
+ * BackupCatalog}; see docs/format/backup.md. {@link dev.logkv.engine.backup.BackupRepository} is
+ * the entry point: {@code BackupWriter} creates backups, {@code RestorePlan} and {@code
+ * StoreRestore} restore them, and {@code Sweep} prunes them. Backups read only the store's files,
+ * so another process may have the store open. File I/O runs on engine threads, and changes to a
+ * repository require its lock or, in an object store, the newest {@code Head}.
  */
 @NullMarked
 package dev.logkv.engine.backup;

@@ -48,6 +48,9 @@ public final class Envelope {
     /** Kind of a backup. On disk: never renumber. */
     public static final short KIND_BACKUP = 6;
 
+    /** Kind of the head of a backup repository. On disk: never renumber. */
+    public static final short KIND_BACKUP_HEAD = 7;
+
     private static final int KIND = 8;
     private static final int VERSION = 10;
     private static final int HEADER_BYTES = 12;

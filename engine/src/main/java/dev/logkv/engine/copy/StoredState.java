@@ -211,6 +211,11 @@ public final class StoredState implements AutoCloseable {
         }
     }
 
+    /** Returns a new arena to map the files into. */
+    public Arena newArena() {
+        return directory.newArena();
+    }
+
     public UUID storeId() {
         return manifest.storeId();
     }

@@ -13,7 +13,9 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The operating system's file system, accessed through {@link FileChannel}. */
@@ -118,6 +120,18 @@ public final class DiskFileSystem implements FileSystem {
             // The OS rejects ".." after a missing directory, but Java users expect it to work.
             Path resolved = resolve(parent).resolve(absolute.getFileName()).normalize();
             return Files.exists(resolved) ? resolved.toRealPath() : resolved;
+        }
+    }
+
+    @Override
+    public List<String> subdirectories(Path path) throws IOException {
+        if (!isDirectory(path)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(Files::isDirectory)
+                    .map(entry -> String.valueOf(entry.getFileName()))
+                    .toList();
         }
     }
 

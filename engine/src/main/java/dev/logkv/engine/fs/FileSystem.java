@@ -3,6 +3,7 @@ package dev.logkv.engine.fs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,14 @@ public interface FileSystem {
 
     /** Returns whether a directory exists; creates nothing. */
     boolean isDirectory(Path path) throws IOException;
+
+    /**
+     * Returns the names of the directories in a directory; none if it does not exist, or is not on
+     * a disk.
+     */
+    default List<String> subdirectories(Path path) throws IOException {
+        return List.of();
+    }
 
     /** Returns the name of this machine; empty for a file system that is not on a disk. */
     default String host() {

@@ -20,6 +20,7 @@ import dev.logkv.engine.copy.Checkpointer;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.fs.MemoryFileSystem;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +135,14 @@ final class Store extends StoreBucket implements LogKV {
 
     private void checkOpen() {
         parts.health().checkOpen();
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        checkOpen();
+        return parts.environment().fileSystem() instanceof MemoryFileSystem
+                ? Optional.empty()
+                : Optional.of(parts.directory().path());
     }
 
     @Override

@@ -28,7 +28,8 @@ public record Deployment(
         Supplier<InetSocketAddress> address,
         int ioThreads,
         Map<String, String> portSettings,
-        Compactions compactions) {
+        Compactions compactions,
+        Backups backups) {
 
     /** Returns whether clients are served as by Redis Cluster. */
     boolean redirects() {

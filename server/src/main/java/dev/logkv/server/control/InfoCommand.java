@@ -197,6 +197,7 @@ public final class InfoCommand {
         report.add("aof_last_write_status", canWrite ? "ok" : "err");
         report.add("aof_enabled", 1);
         report.add("aof_rewrite_scheduled", 0);
+        deployment.backups().writeInfo(report);
     }
 
     private void stats(Report report) {

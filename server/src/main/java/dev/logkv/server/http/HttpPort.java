@@ -67,6 +67,7 @@ public final class HttpPort implements AutoCloseable {
                         new Metrics(
                                 deployment.stores(),
                                 deployment.diskBound(),
+                                deployment.backups(),
                                 access.commands(),
                                 statistics,
                                 cluster,

@@ -3,6 +3,7 @@ package dev.logkv.server.http;
 import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
@@ -45,6 +46,7 @@ final class Metrics implements AutoCloseable {
     Metrics(
             Stores stores,
             DiskBound bound,
+            Backups backups,
             CommandTable commands,
             Statistics statistics,
             @Nullable Cluster cluster,
@@ -55,6 +57,9 @@ final class Metrics implements AutoCloseable {
         LogKV store = stores.standalone();
         storeMetrics = store == null ? null : new StoreMetrics(registry, store, Tags.empty());
         clusterMetrics = cluster == null ? null : new ClusterMetrics(registry, cluster);
+        if (backups.summary().isPresent()) {
+            register(backups);
+        }
         collections.bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
@@ -127,6 +132,29 @@ final class Metrics implements AutoCloseable {
     private boolean isUsed(Command command) {
         return statistics.get(command, CommandCounter.CALLS) > 0
                 || statistics.get(command, CommandCounter.REJECTED_CALLS) > 0;
+    }
+
+    private void register(Backups backups) {
+        Gauge.builder(
+                        PREFIX + "backup_lag_seconds",
+                        () -> backups.summary().orElseThrow().lagSeconds())
+                .description(help("backup_lag_seconds"))
+                .register(registry);
+        Gauge.builder(
+                        PREFIX + "backup_warnings",
+                        () -> backups.summary().orElseThrow().warnings().size())
+                .description("Above 0 while a backup fails or is far behind")
+                .register(registry);
+        count(
+                "backup_uploaded_bytes",
+                help("backup_uploaded_bytes"),
+                Tags.empty(),
+                _ -> (double) backups.summary().orElseThrow().uploadedBytes());
+        count(
+                "backup_failures",
+                help("backup_failures"),
+                Tags.empty(),
+                _ -> (double) backups.summary().orElseThrow().failures());
     }
 
     private void register(Command command) {

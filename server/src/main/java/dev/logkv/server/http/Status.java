@@ -1,5 +1,6 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.CompactionStatus;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +23,8 @@ record Status(
         History.Range range,
         Collection<History.Point> points,
         LoopProbe.SlowCommands slowCommands,
-        CompactionStatus compaction) {
+        CompactionStatus compaction,
+        Backups.@Nullable Summary backup) {
 
     /**
      * The basic facts.

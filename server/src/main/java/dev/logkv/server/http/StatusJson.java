@@ -1,5 +1,6 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.CompactionStatus;
 import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.node.SlowLog;
@@ -52,6 +53,10 @@ final class StatusJson {
                 this::unsupportedCommand);
         if (status.compaction().state() != CompactionStatus.State.NONE) {
             object("compaction", () -> compaction(status.compaction()));
+        }
+        Backups.Summary backup = status.backup();
+        if (backup != null) {
+            object("backup", () -> backup(backup));
         }
         Topology topology = status.reading().topology();
         if (topology != null) {
@@ -126,6 +131,15 @@ final class StatusJson {
         count("total_bytes", compaction.totalBytes());
         count("elapsed_millis", compaction.elapsedMillis());
         json.writeStringProperty("error", compaction.error());
+    }
+
+    private void backup(Backups.Summary backup) {
+        json.writeStringProperty("location", backup.location());
+        count("stores", backup.stores());
+        count("pending_stores", backup.pending());
+        json.writeNumberProperty("lag_seconds", backup.lagSeconds());
+        count("uploaded_bytes", backup.uploadedBytes());
+        count("failures", backup.failures());
     }
 
     private void cluster(Topology topology) {

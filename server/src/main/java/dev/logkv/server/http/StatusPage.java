@@ -3,6 +3,7 @@ package dev.logkv.server.http;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.InfoCommand;
 import dev.logkv.server.keyspace.Keyspace;
@@ -113,10 +114,12 @@ final class StatusPage {
         var problems = new ArrayList<>(health.examine().all());
         long headroomBytes = headroomBytes();
         Interval minute = history.recent().orElse(null);
+        Backups.Summary backup = deployment.backups().summary().orElse(null);
         List<String> warnings =
                 Stream.of(
                                 topology == null ? List.<String>of() : Warnings.ofCluster(topology),
                                 certificates.warnings(),
+                                backup == null ? List.<String>of() : backup.warnings(),
                                 Warnings.ofStores(reading.stores(), headroomBytes),
                                 minute == null ? List.<String>of() : Warnings.ofLastMinute(minute))
                         .flatMap(List::stream)
@@ -138,7 +141,8 @@ final class StatusPage {
                 range,
                 history.points(range),
                 probe().slowCommands(),
-                deployment.compactions().status());
+                deployment.compactions().status(),
+                backup);
     }
 
     private long headroomBytes() {

@@ -29,6 +29,14 @@ public interface Replica extends Committer {
     long appliedMillis();
 
     /**
+     * Returns a number that grows with the term of the last applied entry, and with each recovery
+     * of the shard. Any thread may call this.
+     */
+    default long appliedTerm() {
+        return 0;
+    }
+
+    /**
      * Returns the slots as of the last applied entry, or null if they are always those of the
      * topology. Any thread may call this.
      */

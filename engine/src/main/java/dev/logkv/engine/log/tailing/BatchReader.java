@@ -129,6 +129,14 @@ public final class BatchReader implements AutoCloseable {
         return durablePosition > before;
     }
 
+    /**
+     * Fsyncs all complete batches without waiting for their writer, for a reader that is about to
+     * stop.
+     */
+    public void syncTail() throws IOException {
+        syncTo(Long.MAX_VALUE);
+    }
+
     private void syncTo(long limit) throws IOException {
         long end = lastBatchEnd(limit);
         for (long number = batches.number(); number <= ahead.number(); number++) {

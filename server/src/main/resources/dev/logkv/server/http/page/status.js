@@ -98,6 +98,7 @@ function showData() {
   ].map((text) => element('li', text)));
   update(byId('resolution'), `A point every ${format.duration(history.step_seconds)}`);
   showTiles(status);
+  showBackup(status);
   showCompaction(status);
   showCluster(cluster);
   showCharts(status);
@@ -117,6 +118,22 @@ function showTiles({ server, cluster, last_minute: minute }) {
     ['Disk', format.bytes(server.disk_bytes), `${format.bytes(server.reclaimable_bytes)} reclaimable, ${headroom}${compression}`],
   ].map(([label, value, remark]) =>
     element('div', element('dt', label), element('dd.value', value), element('dd.muted', remark))));
+}
+
+function showBackup({ backup, cluster }) {
+  const section = byId('backup');
+  section.hidden = !backup;
+  if (!backup) {
+    return;
+  }
+  const lag = format.duration(backup.lag_seconds);
+  update(section.querySelector('p'), backup.location);
+  update(section.querySelector('ul'), ...[
+    backup.stores > 0 && (backup.pending_stores > 0 ? `Not copied yet, after ${lag}` : `${lag} behind`),
+    cluster && `Shards backed up by this node: ${backup.stores}`,
+    `${format.bytes(backup.uploaded_bytes)} uploaded`,
+    backup.failures > 0 && `Failed attempts: ${format.count(backup.failures)}`,
+  ].filter(Boolean).map((text) => element('li', text)));
 }
 
 function showCompaction({ compaction, cluster }) {

@@ -25,7 +25,10 @@ public final class BackupFuzz {
                     "backup",
                     BackupFuzz.class,
                     BackupFuzz::fuzzerTestOneInput,
-                    List.of(GoldenBackupTest.golden(1), GoldenBackupTest.golden(2)));
+                    List.of(
+                            GoldenBackupTest.golden(1),
+                            GoldenBackupTest.golden(2),
+                            GoldenBackupTest.golden(3)));
 
     private BackupFuzz() {}
 

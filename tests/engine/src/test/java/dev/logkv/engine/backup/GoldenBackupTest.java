@@ -23,7 +23,9 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,7 +84,11 @@ class GoldenBackupTest {
                 1L << 30,
                 version,
                 List.of(
-                        new StoredFile("000000000012-40000-0a0b0c0d.table", 40_000, 0x0a0b0c0d),
+                        new StoredFile(
+                                "000000000012-40000-0a0b0c0d.table",
+                                40_000,
+                                0x0a0b0c0d,
+                                chunks(format, 10_000)),
                         new StoredFile("000000000011-9000-f1f2f3f4.values", 9_000, 0xf1f2f3f4)),
                 List.of(
                         new StoredPart(
@@ -93,7 +99,11 @@ class GoldenBackupTest {
                                 1_501,
                                 MILLIS + 30_000),
                         new StoredPart(
-                                new StoredFile("000000000003-2.log", 5_000, 0x33333333),
+                                new StoredFile(
+                                        "000000000003-2.log",
+                                        5_000,
+                                        0x33333333,
+                                        chunks(format, 96)),
                                 third,
                                 MILLIS + 30_000,
                                 0x44444444,
@@ -104,11 +114,32 @@ class GoldenBackupTest {
                 format == 1 ? List.of(LostFeeds.ANY) : List.of("audit", "search"));
     }
 
+    private static List<Chunk> chunks(int format, int split) {
+        return format < 3
+                ? List.of()
+                : List.of(
+                        new Chunk(0, split, new UUID(1, -2), 0),
+                        new Chunk(split, 30_000, new UUID(-3, 4), 7));
+    }
+
+    private static byte[] sampleHead() {
+        return new Head(
+                        true,
+                        7,
+                        List.of(new Head.Leader(new UUID(5, 6), 9)),
+                        new TreeMap<>(Map.of(5L, new Chunk(0, 900, new UUID(7, 8), 6))),
+                        BackupFormat.growthBytes(sample(3)))
+                .toBytes(12, new UUID(1, 2));
+    }
+
     static byte[] golden(int format) {
+        return golden("backup-v" + format + ".backup");
+    }
+
+    private static byte[] golden(String name) {
         try (InputStream in =
                 Objects.requireNonNull(
-                        GoldenBackupTest.class.getResourceAsStream(
-                                "/golden/backup-v" + format + ".backup"))) {
+                        GoldenBackupTest.class.getResourceAsStream("/golden/" + name))) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -116,19 +147,19 @@ class GoldenBackupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void write_theSameBackup_givesTheSameBytes(int format) {
         assertThat(BackupFormat.toBytes(sample(format))).isEqualTo(golden(format));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void read_goldenFile_isTheBackup(int format) {
         assertThat(BackupFormat.read(golden(format), 5)).isEqualTo(sample(format));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void read_anyBitFlipped_isRefused(int format) {
         byte[] bytes = golden(format);
         for (int at = 0; at < bytes.length; at++) {
@@ -156,5 +187,23 @@ class GoldenBackupTest {
                 .contains("  000000000012-40000-0a0b0c0d.table, 40,000 bytes, checksum 0a0b0c0d\n")
                 .contains("unflushed from segment 3\n")
                 .contains("    operations 1,501 to 1,599, from 2023-11-14T22:13:50Z to 2023-11-14");
+    }
+
+    @Test
+    void head_hasTheGoldenBytes_andNoticesEveryFlippedBit() {
+        byte[] bytes = golden("backup-head-v1.bin");
+        Head head = Head.read(bytes, 12);
+
+        assertThat(sampleHead()).isEqualTo(bytes).isEqualTo(head.toBytes(12, new UUID(1, 2)));
+        assertThat(BackupFormat.withGrowth(sample(3).with(List.of(), 0, List.of()), head.growth()))
+                .isEqualTo(sample(3));
+        assertThat(head.backups().get(5L).name(sample(3).name()))
+                .isEqualTo("000000000005-0-00000000000000070000000000000008-6.backup");
+        for (int at = 0; at < bytes.length; at++) {
+            byte[] flipped = bytes.clone();
+            flipped[at] ^= 1;
+            assertThatThrownBy(() -> Head.read(flipped, 12))
+                    .isInstanceOf(LogKVException.Corruption.class);
+        }
     }
 }

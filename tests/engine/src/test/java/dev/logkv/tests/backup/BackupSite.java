@@ -6,6 +6,7 @@ import static dev.logkv.tests.backup.BackupFixture.RESTORED;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Backup;
+import dev.logkv.BackupStorage;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
@@ -39,11 +40,17 @@ public final class BackupSite {
 
     public final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     final VirtualClock clock = new VirtualClock();
+    final SimulatedScheduler scheduler = new SimulatedScheduler(1, clock);
     public final BackupRepository backups = backups(fs);
 
     BackupRepository backups(FileSystem on) {
         return new BackupRepository(
                 on, new SimulatedScheduler(1, clock), clock, new SplittableRandom(1), BACKUPS);
+    }
+
+    BackupRepository backups(BackupStorage storage) {
+        return new BackupRepository(
+                fs, scheduler, clock, new SplittableRandom(clock.millis()), storage);
     }
 
     public LogKV open(Path path) {
@@ -100,8 +107,20 @@ public final class BackupSite {
         return text(new RestorePoint.OfBackup(backup), BackupRepository.ANY_LINE);
     }
 
+    String newestText(BackupRepository from) {
+        return text(from, new RestorePoint.Newest(), BackupRepository.ANY_LINE);
+    }
+
+    String textAt(BackupRepository from, long millis) {
+        return text(from, new RestorePoint.AtTime(millis), BackupRepository.ANY_LINE);
+    }
+
     String text(RestorePoint moment, int line) {
-        backups.restore(RESTORED, moment, line, NONE);
+        return text(backups, moment, line);
+    }
+
+    String text(BackupRepository from, RestorePoint moment, int line) {
+        from.restore(RESTORED, moment, line, NONE);
         try (LogKV store = open(RESTORED)) {
             return new String(requireNonNull(store.get(KEY)), StandardCharsets.UTF_8);
         } finally {

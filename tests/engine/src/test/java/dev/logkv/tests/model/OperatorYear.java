@@ -75,10 +75,10 @@ public final class OperatorYear {
     /** Times before this one are ambiguous, because a wrong clock may also have shown them. */
     private long trustedFromMillis;
 
-    private OperatorYear(long seed, boolean variesCompression) {
+    private OperatorYear(long seed, boolean variesCompression, boolean usesBucket) {
         site = new YearSite(seed, variesCompression);
         random = site.random;
-        backups = new YearBackups(site);
+        backups = new YearBackups(site, usesBucket ? new YearBucket(site, seed % 2 == 0) : null);
         followers =
                 Stream.of(YearFollower.Kind.values())
                         .map(kind -> new YearFollower(site, kind))
@@ -87,17 +87,18 @@ public final class OperatorYear {
 
     /** Runs one year without compression, and returns how often each outcome occurred. */
     public static Map<String, Integer> run(long seed) {
-        return run(seed, DAYS, false);
+        return run(seed, DAYS, false, false);
     }
 
     /** Runs the first days of a year. */
-    static Map<String, Integer> run(long seed, int dayCount, boolean variesCompression) {
+    static Map<String, Integer> run(
+            long seed, int dayCount, boolean variesCompression, boolean usesBucket) {
         List<Incident> weighted =
                 Stream.of(Incident.values())
                         .flatMap(i -> Collections.nCopies(i.weight, i).stream())
                         .toList();
         List<Incident> days = new ArrayList<>();
-        OperatorYear year = new OperatorYear(seed, variesCompression);
+        OperatorYear year = new OperatorYear(seed, variesCompression, usesBucket);
         try {
             while (days.size() < dayCount) {
                 days.add(days.isEmpty() ? Incident.BACKUP : year.site.anyOf(weighted));

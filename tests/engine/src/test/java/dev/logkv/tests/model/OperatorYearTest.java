@@ -24,7 +24,7 @@ class OperatorYearTest {
         try (QuietLog _ = new QuietLog()) {
             for (int i = 0; i < SEEDS; i++) {
                 long seed = FIRST_SEED + i;
-                OperatorYear.run(seed, DAYS, seed % 2 != 0)
+                OperatorYear.run(seed, DAYS, seed % 2 != 0, false)
                         .forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
             }
         }
@@ -42,5 +42,24 @@ class OperatorYearTest {
         // The model accepts a refusal of any one time, but not of nearly all.
         assertThat(outcomes.getOrDefault("time refused", 0))
                 .isLessThan(5 * outcomes.get("time restored"));
+    }
+
+    /** The even seeds encrypt their backups. */
+    @Test
+    void year_inAFaultyObjectStore_hasIntactBackupsAtEveryRequest() {
+        try (QuietLog _ = new QuietLog()) {
+            for (int i = 0; i < SEEDS; i++) {
+                Map<String, Integer> outcomes =
+                        OperatorYear.run(
+                                FIRST_SEED + i,
+                                Integer.getInteger(
+                                        "logkv.year.days", Effort.of(50, OperatorYear.DAYS)),
+                                false,
+                                true);
+                System.out.println("operator year in an object store: " + outcomes);
+                assertThat(outcomes)
+                        .containsKeys("kill checked", "request failed", "time restored");
+            }
+        }
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The backup repository of an {@link OperatorYear}, and the model of what it must restore. */
 final class YearBackups {
@@ -44,7 +45,11 @@ final class YearBackups {
     /** Backups up to this number may need a file that was corrupted. */
     private long suspectUpTo;
 
-    YearBackups(YearSite site) {
+    /** Null if the repository is a directory. */
+    private final YearBucket bucket;
+
+    YearBackups(YearSite site, YearBucket bucket) {
+        this.bucket = bucket;
         this.site = site;
         repository().keepLog(STORE, 1 << 30);
     }
@@ -57,7 +62,14 @@ final class YearBackups {
     /** Creates a backup and checks that it restores, whatever happened to the repository before. */
     void create() throws IOException {
         site.db().sync();
-        scheduled.put(repository().create(STORE, NONE).number(), new TreeMap<>(site.model));
+        long before = scheduled.isEmpty() ? 0 : scheduled.lastKey();
+        long number = withFaults(() -> repository().create(STORE, NONE)).number();
+        if (bucket != null) { // a call that failed may have committed a backup
+            repository().list().backups().stream()
+                    .filter(entry -> entry.number() > before && !entry.isExtra())
+                    .forEach(entry -> scheduled.put(entry.number(), new TreeMap<>(site.model)));
+        }
+        scheduled.put(number, new TreeMap<>(site.model));
         check(repository(), new RestorePoint.Newest(), site.model);
         site.count("backup restored");
     }
@@ -92,7 +104,7 @@ final class YearBackups {
 
     void prune() {
         int keep = site.random.nextInt(2, 7);
-        repository().prune(keep);
+        withFaults(() -> repository().prune(keep));
         while (scheduled.size() > keep) {
             scheduled.pollFirstEntry();
         }
@@ -125,6 +137,11 @@ final class YearBackups {
                 throw e;
             }
             site.count("corrupt backup refused");
+        } catch (IllegalArgumentException e) {
+            // Only a directory has a lock for readers.
+            if (bucket == null || scheduled.containsKey(number)) {
+                throw e;
+            }
         }
     }
 
@@ -168,8 +185,12 @@ final class YearBackups {
 
     void corrupt() throws IOException {
         create();
-        for (String kind : List.of("table", "values", "log")) {
-            site.flipBit(BACKUPS, ".*\\." + kind);
+        if (bucket != null) {
+            bucket.corrupt();
+        } else {
+            for (String kind : List.of("table", "values", "log")) {
+                site.flipBit(BACKUPS, ".*\\." + kind);
+            }
         }
         suspectUpTo = scheduled.lastKey();
         if (site.random.nextBoolean()) {
@@ -184,7 +205,7 @@ final class YearBackups {
 
     private void check(BackupRepository from, RestorePoint moment, Map<String, String> expected)
             throws IOException {
-        from.restore(RESTORED, moment, NONE);
+        withFaults(() -> from.restore(RESTORED, moment, NONE));
         try (LogKV restored = site.open(site.fs, RESTORED).db()) {
             YearSite.assertSame("the restore of " + moment, YearSite.content(restored), expected);
         } catch (RuntimeException e) {
@@ -193,16 +214,22 @@ final class YearBackups {
         site.delete(RESTORED);
     }
 
+    private <T> T withFaults(Supplier<T> call) {
+        return bucket == null ? call.get() : bucket.withFaults(call);
+    }
+
     private BackupRepository repository() {
         return repository(site.fs);
     }
 
     private BackupRepository repository(FileSystem files) {
-        return new BackupRepository(
-                files,
-                new SimulatedScheduler(1, site.clock),
-                site.clock,
-                site.random.split(),
-                BACKUPS);
+        return bucket != null
+                ? bucket.repository(files)
+                : new BackupRepository(
+                        files,
+                        new SimulatedScheduler(1, site.clock),
+                        site.clock,
+                        site.random.split(),
+                        BACKUPS);
     }
 }

@@ -544,33 +544,27 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a backup is there before the names of the files that it needs",
-                        "backup/BackupWriter.java",
-                        "repository.sync(); String unfinished",
-                        "String unfinished",
+                        "backup/DirectoryStorage.java",
+                        "throw failure; } directory.sync();",
+                        "throw failure; }",
                         "backups made"),
                 SeededBug.of(
                         "what a segment of the log has grown by in a backup is not forced",
-                        "backup/LogIntake.java",
-                        """
-                        copier.copy(segment, from, bytes, file, checksum);
-                        file.fsync();""",
-                        "copier.copy(segment, from, bytes, file, checksum);",
+                        "backup/DirectoryStorage.java",
+                        "file.fsync();",
+                        "",
                         "backups made"),
                 SeededBug.of(
                         "files are deleted before it is durable that their backup is",
-                        "backup/Sweep.java",
-                        """
-                        directory.sync();
-                        return new Backup.Pruned""",
-                        "return new Backup.Pruned",
+                        "backup/DirectoryStorage.java",
+                        "throw e; } } } directory.sync();",
+                        "throw e; } } }",
                         "backups deleted"),
                 SeededBug.of(
                         "a restored store is there before its files are durable",
                         "backup/StoreRestore.java",
-                        """
-                        copy.allocate(bytes, target.length());
-                        copy.fsync();""",
-                        "copy.allocate(bytes, target.length());",
+                        "file.fsync(); file.close();",
+                        "file.close();",
                         "backups restored"));
     }
 

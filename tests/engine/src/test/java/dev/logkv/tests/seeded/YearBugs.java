@@ -36,9 +36,9 @@ final class YearBugs {
                         "directory.list();"),
                 bug(
                         "a backup shares a corrupt file",
-                        "backup/FileIntake.java",
-                        "&& copier.compare(file, bytes, other, checksum)",
-                        "&& (copier.compare(file, bytes, other, checksum) || true)"),
+                        "backup/ObjectStore.java",
+                        "return !isLocal()",
+                        "return true"),
                 bug(
                         "a staging copy passes for production",
                         "backup/Admission.java",

@@ -13,21 +13,26 @@ import java.util.concurrent.CountDownLatch;
  * Runs {@code backup --follow} until Ctrl-C. A shutdown hook delays the exit until the current copy
  * step has ended and its result is printed.
  */
-final class ContinuousBackup {
+final class FollowRun {
 
     private final Streams streams;
     private final Backup backup;
-    private final Path repository;
+
     private final StaleReplica staleness;
+
+    /** Whether the store is followed as the only shard of its cluster. */
+    private final boolean isWholeCluster;
+
     private final CountDownLatch ended = new CountDownLatch(1);
 
     /** The number of the newest backup that has been reported. */
     private long told;
 
-    ContinuousBackup(Streams streams, Backup backup, Path repository, StaleReplica staleness) {
+    FollowRun(Streams streams, Backup backup, StaleReplica staleness, boolean isWholeCluster) {
+        this.isWholeCluster = isWholeCluster;
         this.streams = streams;
         this.backup = backup;
-        this.repository = repository;
+
         this.staleness = staleness;
     }
 
@@ -36,8 +41,10 @@ final class ContinuousBackup {
         Runtime.getRuntime().addShutdownHook(atExit);
         try (var progress =
                 ProgressBar.on(streams, "follow", ProgressBar.UNKNOWN, Humanize::bytes)) {
+            // A split may be noticed only after the next backup has pruned.
+            int kept = isWholeCluster ? Math.max(2, keep) : keep;
             backup.withProgress((done, total) -> making(done, total, progress))
-                    .follow(store, every, keep, made -> goesOn(made, progress));
+                    .follow(store, every, kept, made -> goesOn(made, progress));
             return ExitCodes.INTERRUPTED;
         } finally {
             ended.countDown();
@@ -53,6 +60,7 @@ final class ContinuousBackup {
 
     private boolean goesOn(Backup.Created made, ProgressBar progress) {
         staleness.check();
+        staleness.checkSlots(made.number() != told, isWholeCluster);
         boolean isOver = streams.isInterrupted();
         if (made.number() != told || isOver) {
             progress.close();
@@ -63,7 +71,7 @@ final class ContinuousBackup {
                                 + " reported on a line below, use its sequence number");
             }
             told = made.number();
-            streams.out().line(BackupText.summary(made, repository));
+            streams.out().line(BackupText.summary(made, backup.location()));
             streams.out().flush();
         }
         progress.update(made.newBytes(), ProgressBar.UNKNOWN);

@@ -1,0 +1,274 @@
+package dev.logkv.cli.backup;
+
+import dev.logkv.Backup;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.NodeLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores the continuous backups of a cluster, so that every slot has a store or nothing is
+ * restored. Not thread-safe.
+ *
+ * <p>The shards are backed up independently, so only the restored stores tell which belong
+ * together. Shard 0 determines the cluster. A shard is omitted if it did not exist at that time, or
+ * is left over from another cluster. If a split is backed up but its new shard is not, the old
+ * shard's state from just before the split stands in for it.
+ */
+public final class ClusterRestore {
+    /** An idle shard records the time every minute. */
+    private static final Duration AGE_MAX = Duration.ofMinutes(3);
+
+    /**
+     * How far before a split to look, in milliseconds. Its time is from the cluster's clock, and
+     * those of a backup from one node's.
+     */
+    private static final List<Integer> BEFORE_SPLIT_MILLIS = List.of(1, 100, 3_000, 30_000);
+
+    private record Part(Backup source, Backup.Restored restored, ShardState state) {}
+
+    private final Backup repository;
+    private final Path target;
+    private final Path staging;
+    private final @Nullable Instant time;
+    private final Consumer<String> news;
+    private final NavigableMap<Integer, Part> parts = new TreeMap<>();
+    private int attempts;
+
+    /** Why a shard that may have existed at that time cannot be restored. */
+    private @Nullable String uncovered;
+
+    /**
+     * Prepares a restore.
+     *
+     * @param time null for the newest state
+     * @param news receives warnings
+     */
+    public ClusterRestore(
+            Backup repository, Path target, @Nullable Instant time, Consumer<String> news) {
+        this.repository = repository;
+        this.target = target;
+        this.staging = target.resolve("shards.tmp-restore");
+        this.time = time;
+        this.news = news;
+    }
+
+    /**
+     * Returns the shards to restore, or none if the repository's own backups apply. It has both
+     * after a store or a single shard has grown into several, and the one that was in use wins.
+     */
+    public static List<Integer> shardsOf(Backup repository, @Nullable Instant time) {
+        List<Integer> shards = repository.shards();
+        if (shards.isEmpty() || repository.isEmpty()) {
+            return shards;
+        }
+        Instant own = lastUse(repository, time);
+        return shards.stream()
+                        .anyMatch(shard -> lastUse(repository.shard(shard), time).isAfter(own))
+                ? shards
+                : List.of();
+    }
+
+    /** Returns the latest time that a repository covers, up to a limit. */
+    private static Instant lastUse(Backup backup, @Nullable Instant limit) {
+        if (backup.isEmpty()) {
+            return Instant.MIN;
+        }
+        Backup.Listing listing = backup.list();
+        if (listing.spans().isEmpty()) {
+            return Instant.MAX; // all are corrupt, which its restore must report
+        }
+        return listing.spans().stream()
+                .filter(span -> limit == null || !span.first().isAfter(limit))
+                .map(span -> limit == null || span.last().isBefore(limit) ? span.last() : limit)
+                .max(Instant::compareTo)
+                .orElse(Instant.MIN);
+    }
+
+    /** Restores the shards, and returns a line about each. The target gets them all at once. */
+    public List<String> run() {
+        if (Files.exists(target.resolve("shards")) || DiskStores.holdsStore(target)) {
+            throw CommandFailure.usage(
+                    target + " is not empty; restore into a new or empty directory");
+        }
+        NodeLayout.checkWritable(target);
+        try {
+            delete(staging);
+            try {
+                Part first = restore(repository.shard(0), time);
+                parts.put(0, first);
+                for (int shard : repository.shards()) {
+                    if (shard > 0 && !repository.shard(shard).isEmpty()) {
+                        add(shard, first.state.cluster());
+                    }
+                }
+                if (time == null) {
+                    warnOfOldShards();
+                }
+                for (int slot = firstMissingSlot();
+                        slot < ShardState.SLOTS;
+                        slot = firstMissingSlot()) {
+                    parts.put(freeNumber(), standIn(slot));
+                }
+                return install();
+            } finally {
+                delete(staging);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void add(int shard, UUID cluster) {
+        Backup source = repository.shard(shard);
+        try {
+            Part part = restore(source, time);
+            if (!part.state.cluster().equals(cluster)) {
+                news.accept(
+                        "omitting %s, which is not from the same cluster as shard 0"
+                                .formatted(source.location()));
+            } else if (part.state.number() == shard) { // its log starts with that of its parent
+                parts.put(shard, part);
+            }
+        } catch (IllegalArgumentException e) {
+            if (time == null) {
+                throw e;
+            }
+            boolean isPruned =
+                    source.list().backups().stream().noneMatch(backup -> backup.number() == 1);
+            if (isPruned || lastUse(source, time).isAfter(Instant.MIN)) {
+                uncovered = "shard " + shard + ": " + e.getMessage();
+            }
+        }
+    }
+
+    private Part restore(Backup source, @Nullable Instant until) {
+        Path store = staging.resolve(Integer.toString(attempts++));
+        Backup.Restored restored =
+                until == null ? source.restore(store) : source.restoreUntil(store, until);
+        return new Part(source, restored, ShardState.of(store));
+    }
+
+    private void warnOfOldShards() {
+        Map<Integer, Instant> ends = new TreeMap<>();
+        parts.forEach((shard, part) -> ends.put(shard, lastUse(part.source, null)));
+        Instant limit = Collections.max(ends.values()).minus(AGE_MAX);
+        ends.forEach(
+                (shard, end) -> {
+                    if (end.isBefore(limit)) {
+                        news.accept(
+                                "the backup of shard %s ends at %s, long before that of another; its later writes are missing"
+                                        .formatted(shard, end));
+                    }
+                });
+    }
+
+    private int firstMissingSlot() {
+        return IntStream.range(0, ShardState.SLOTS)
+                .filter(slot -> parts.values().stream().noneMatch(part -> part.state.has(slot)))
+                .findFirst()
+                .orElse(ShardState.SLOTS);
+    }
+
+    private Part standIn(int slot) throws IOException {
+        if (uncovered != null) {
+            throw CommandFailure.usage(uncovered);
+        }
+        for (Part parent : parts.values()) {
+            Instant split = parent.state.split();
+            Part earlier =
+                    parent.state.endSlot() == slot && split != null ? before(parent, split) : null;
+            if (earlier != null) {
+                news.accept(
+                        "the shard with the slots %s-%s has no backup, so they are restored as of its split at %s"
+                                .formatted(slot, earlier.state.endSlot() - 1, split));
+                return earlier;
+            }
+        }
+        throw CommandFailure.unusable(
+                "no backup in %s has the slot %s, so nothing was restored. Choose an earlier time with 'logkv restore --until', or restore each shards/N by itself"
+                        .formatted(repository.location(), slot));
+    }
+
+    private @Nullable Part before(Part parent, Instant split) throws IOException {
+        for (int millis : BEFORE_SPLIT_MILLIS) {
+            try {
+                Part earlier = restore(parent.source, split.minusMillis(millis));
+                if (earlier.state.has(parent.state.endSlot())
+                        && earlier.state.cluster().equals(parent.state.cluster())) {
+                    return earlier;
+                }
+                delete(earlier.restored.store());
+            } catch (IllegalArgumentException notCovered) {
+                // A change of leader can leave a short gap.
+            }
+        }
+        return null;
+    }
+
+    private int freeNumber() {
+        int number = 0;
+        while (parts.containsKey(number)) {
+            number++;
+        }
+        return number;
+    }
+
+    /**
+     * A cluster is founded from consecutive numbers; after a split, they no longer determine the
+     * slots.
+     */
+    private List<String> install() throws IOException {
+        while (parts.lastKey() >= parts.size()) {
+            parts.put(freeNumber(), parts.pollLastEntry().getValue());
+        }
+        List<String> lines = new ArrayList<>();
+        for (Map.Entry<Integer, Part> part : parts.entrySet()) {
+            Backup.Restored restored = part.getValue().restored;
+            Path shard = Files.createDirectories(NodeLayout.shard(staging, part.getKey()));
+            Files.move(restored.store(), NodeLayout.store(staging, part.getKey()));
+            sync(shard);
+            lines.add(BackupText.summary(restored, NodeLayout.store(target, part.getKey())));
+        }
+        sync(staging.resolve("shards"));
+        Files.move(staging.resolve("shards"), target.resolve("shards"));
+        sync(target);
+        return lines;
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        } catch (AccessDeniedException e) {
+            // Windows cannot open a directory.
+        }
+    }
+
+    private static void delete(Path tree) throws IOException {
+        if (Files.exists(tree)) {
+            try (Stream<Path> paths = Files.walk(tree)) {
+                for (Path path : paths.toList().reversed()) {
+                    Files.delete(path);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.logkv;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A backup that {@linkplain Backup#start runs in the background} and copies a store's new writes
+ * about once a second. It never blocks a writer. A failure is logged, shown in the {@link #status},
+ * and retried. Thread-safe.
+ */
+public interface ContinuousBackup extends AutoCloseable {
+
+    /** Returns the current state, without blocking. */
+    Status status();
+
+    /**
+     * Copies the remaining writes and stops. Gives up with a logged warning after ten seconds. The
+     * store may be open or closed. Idempotent.
+     */
+    @Override
+    void close();
+
+    /**
+     * The settings of a continuous backup.
+     *
+     * @param retention how long each point in time stays restorable. The two newest backups are
+     *     kept regardless
+     * @param every the interval between backups of the tables, which shorten the log that a restore
+     *     replays. They are more frequent under heavy writes, and an idle store gets none
+     * @param logBytesMax the disk space for log that has yet to be copied. If an outage outlasts
+     *     it, the backup resumes from the tables, and the points in time in between cannot be
+     *     restored
+     */
+    record Policy(Duration retention, Duration every, long logBytesMax) {
+        private static final Duration TIME_MAX = Duration.ofDays(36_500);
+
+        /** Seven days of retention, hourly backups, and 1 GiB of log. */
+        public static final Policy DEFAULT =
+                new Policy(Duration.ofDays(7), Duration.ofHours(1), 1L << 30);
+
+        public Policy {
+            check("retention", retention);
+            check("interval", every);
+            if (logBytesMax < 1) {
+                throw new IllegalArgumentException(
+                        "the log kept for backups is "
+                                + logBytesMax
+                                + " bytes; must be at least 1");
+            }
+        }
+
+        /** Returns this policy with another retention period. */
+        public Policy withRetention(Duration period) {
+            return new Policy(period, every, logBytesMax);
+        }
+
+        private static void check(String name, Duration time) {
+            if (time.toSeconds() < 1 || time.compareTo(TIME_MAX) > 0) {
+                throw new IllegalArgumentException(
+                        "the %s of backups is %s s; must be between 1 second and 100 years"
+                                .formatted(name, time.toSeconds()));
+            }
+        }
+    }
+
+    /**
+     * The state of a continuous backup.
+     *
+     * @param hasBackup whether the store has been copied since the start
+     * @param lag all writes older than this are in the repository; without a backup, the time since
+     *     the start
+     * @param sequence the sequence number of the newest operation in the repository; 0 without a
+     *     backup
+     * @param uploadedBytes the bytes written to the repository since the start
+     * @param failures the number of failed attempts since the start
+     * @param problem why the backup is failing; empty while it works
+     */
+    record Status(
+            boolean hasBackup,
+            Duration lag,
+            long sequence,
+            long uploadedBytes,
+            long failures,
+            Optional<String> problem) {}
+}

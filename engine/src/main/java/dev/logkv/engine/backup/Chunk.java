@@ -1,0 +1,75 @@
+package dev.logkv.engine.backup;
+
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * A range of a file, stored as one immutable object. Its name has the digest of its content, so
+ * writing it again is harmless at any time.
+ *
+ * @param digest see {@link ObjectStore#digest}
+ * @param generation the {@linkplain BackupCatalog#generation generation} in which it was first
+ *     written
+ */
+record Chunk(long offset, int bytes, UUID digest, long generation) {
+
+    /** Large enough to amortize a request, and small enough to keep several in a small heap. */
+    static final int BYTES_MAX = 4 << 20;
+
+    /** The size of an encoded chunk. On disk: never change. */
+    static final int ENTRY_BYTES = 28;
+
+    private static final Pattern NAME =
+            Pattern.compile("[0-9]{12}-[0-9]+-[0-9a-f]{32}-[0-9]+\\.(table|values|log|backup)");
+
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /** Returns whether a chunk's name has a digest. */
+    static boolean hasDigest(String name, UUID digest) {
+        return name.contains(hex(digest));
+    }
+
+    /** Returns the size of the chunk that starts at an offset of a range. */
+    static int bytesAt(long offset, long end) {
+        return (int) Math.min(BYTES_MAX, end - offset);
+    }
+
+    static Chunk read(ByteBuffer in, long offset) {
+        int bytes = in.getInt();
+        var chunk = new Chunk(offset, bytes, new UUID(in.getLong(), in.getLong()), in.getLong());
+        if (bytes < 1 || chunk.generation < 0) {
+            throw new IllegalArgumentException("not a chunk: " + chunk);
+        }
+        return chunk;
+    }
+
+    void write(ByteBuffer out) {
+        out.putInt(bytes)
+                .putLong(digest.getMostSignificantBits())
+                .putLong(digest.getLeastSignificantBits())
+                .putLong(generation);
+    }
+
+    long end() {
+        return offset + bytes;
+    }
+
+    /** Returns the name of the object, given the name of its file in the store or in a backup. */
+    String name(String file) {
+        return file.substring(0, 12)
+                + "-"
+                + offset
+                + "-"
+                + hex(digest)
+                + "-"
+                + generation
+                + file.substring(file.indexOf('.'));
+    }
+
+    private static String hex(UUID digest) {
+        return digest.toString().replace("-", "");
+    }
+}

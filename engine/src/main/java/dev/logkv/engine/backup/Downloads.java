@@ -1,0 +1,98 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.LogKVException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads and verifies the files of backups, several chunks at a time. Engine threads only; not
+ * thread-safe.
+ */
+final class Downloads implements AutoCloseable {
+
+    /**
+     * Receives the pieces of a file in order. The whole file has been verified when the last one
+     * arrives.
+     */
+    @FunctionalInterface
+    interface Target {
+        void write(long offset, MemorySegment piece) throws IOException;
+    }
+
+    private final ObjectStore objects;
+    private final Progress progress;
+    private final Transfers transfers;
+
+    Downloads(ObjectStore objects, Progress progress) {
+        this.objects = objects;
+        this.progress = progress;
+        this.transfers = objects.transfers(progress);
+    }
+
+    /** Reads a log segment into memory. */
+    static MemorySegment load(ObjectStore objects, StoredFile file, Arena arena)
+            throws IOException {
+        MemorySegment bytes = arena.allocate(file.bytes(), Long.BYTES);
+        try (var downloads = new Downloads(objects, Progress.none())) {
+            downloads.add(file, (offset, piece) -> bytes.asSlice(offset).copyFrom(piece));
+            downloads.finish();
+        }
+        return bytes;
+    }
+
+    /** Adds the advice for a restore that has met corruption. */
+    static LogKVException.Corruption refusal(LogKVException.Corruption problem) {
+        return new LogKVException.Corruption(
+                problem.file(),
+                problem.offset(),
+                problem.problem()
+                        + ". Nothing was restored; verify the backups to see which ones are intact");
+    }
+
+    /**
+     * Starts to read a file, whose pieces follow those of the earlier files.
+     *
+     * @throws LogKVException.Corruption if this file or an earlier one is corrupt or missing
+     */
+    void add(StoredFile file, Target target) throws IOException {
+        CRC32C checksum = new CRC32C();
+        for (Chunk chunk : file.chunks()) {
+            transfers.submit(
+                    () -> objects.read(chunk.name(file.name())),
+                    content -> deliver(file, chunk.offset(), content, checksum, target));
+        }
+        for (long at = 0; file.chunks().isEmpty() && at < file.bytes(); at += Chunk.BYTES_MAX) {
+            long offset = at;
+            transfers.submit(
+                    () ->
+                            objects.unchunked(file.name())
+                                    .read(offset, Chunk.bytesAt(offset, file.bytes())),
+                    content -> deliver(file, offset, content, checksum, target));
+        }
+    }
+
+    private void deliver(
+            StoredFile file, long offset, byte[] content, CRC32C checksum, Target target)
+            throws IOException {
+        int bytes = (int) Math.min(content.length, file.bytes() - offset);
+        checksum.update(content, 0, bytes);
+        if (offset + bytes == file.bytes() && (int) checksum.getValue() != file.checksum()) {
+            throw new LogKVException.Corruption(
+                    file.name(), 0, "checksum mismatch in the bytes up to offset " + file.bytes());
+        }
+        target.write(offset, MemorySegment.ofArray(content).asSlice(0, bytes));
+        progress.add(bytes);
+    }
+
+    /** Waits until all files are delivered. */
+    void finish() throws IOException {
+        transfers.finish();
+    }
+
+    @Override
+    public void close() {
+        transfers.close();
+    }
+}

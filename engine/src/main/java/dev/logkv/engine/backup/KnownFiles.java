@@ -1,0 +1,55 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.engine.log.SegmentFiles;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The files that a writer may share, by their names in the store. A name has several if stores have
+ * diverged. Not thread-safe.
+ */
+final class KnownFiles {
+    private final Map<String, List<StoredFile>> files = new HashMap<>();
+
+    KnownFiles(List<StoredBackup> backups) {
+        backups.stream().flatMap(StoredBackup::references).distinct().forEach(this::add);
+    }
+
+    /**
+     * Adds a file whose objects exist. Of each variant of a log segment, only the longest prefix is
+     * kept.
+     */
+    void add(StoredFile file) {
+        List<StoredFile> others =
+                files.computeIfAbsent(
+                        RepositoryFiles.storeName(file.name()), _ -> new ArrayList<>());
+        if (RepositoryFiles.isLog(file.name())) {
+            others.removeIf(
+                    other -> other.name().equals(file.name()) && other.bytes() <= file.bytes());
+            if (others.stream().anyMatch(other -> other.name().equals(file.name()))) {
+                return;
+            }
+        }
+        others.add(file);
+    }
+
+    /** Returns the candidates for a store's file, longest first. */
+    List<StoredFile> of(String storeName) {
+        return files.getOrDefault(storeName, List.of()).stream()
+                .sorted(Comparator.comparingLong(StoredFile::bytes).reversed())
+                .toList();
+    }
+
+    /** Returns the name for a new variant of a log segment. */
+    String newVariant(long number) {
+        List<String> taken = of(SegmentFiles.name(number)).stream().map(StoredFile::name).toList();
+        int variant = 1;
+        while (taken.contains(RepositoryFiles.logName(number, variant))) {
+            variant++;
+        }
+        return RepositoryFiles.logName(number, variant);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.BackupStorage;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects below one level of another storage.
+ *
+ * @param level a name without the final slash
+ */
+record NestedStorage(BackupStorage parent, String level) implements BackupStorage {
+
+    @Override
+    public String location() {
+        return parent.location() + "/" + level;
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        parent.put(full(name), content);
+    }
+
+    @Override
+    public boolean putIfAbsent(String name, byte[] content) throws IOException {
+        return parent.putIfAbsent(full(name), content);
+    }
+
+    @Override
+    public byte @Nullable [] get(String name, long offset, int bytesMax) throws IOException {
+        return parent.get(full(name), offset, bytesMax);
+    }
+
+    @Override
+    public SortedMap<String, Long> list(String prefix) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        parent.list(full(prefix))
+                .forEach((name, size) -> sizes.put(name.substring(level.length() + 1), size));
+        return sizes;
+    }
+
+    @Override
+    public void delete(List<String> names) throws IOException {
+        parent.delete(names.stream().map(this::full).toList());
+    }
+
+    private String full(String name) {
+        return level + "/" + name;
+    }
+}

@@ -1,0 +1,263 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.BackupCipher;
+import dev.logkv.BackupStorage;
+import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.task.Scheduler;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes a repository's chunks: names, encrypts and verifies them, and tracks which
+ * exist. Thread-safe; engine threads only.
+ */
+final class ObjectStore {
+    private final BackupStorage storage;
+    private final @Nullable BackupCipher cipher;
+    private final Scheduler scheduler;
+
+    /** The objects of the last listing, and the chunks written since. */
+    private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    /** A failure of the repository, as opposed to one of the store that is being copied. */
+    static final class Failure extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Failure(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    ObjectStore(BackupStorage storage, @Nullable BackupCipher cipher, Scheduler scheduler) {
+        this.storage = storage;
+        this.cipher = cipher;
+        this.scheduler = scheduler;
+    }
+
+    BackupStorage storage() {
+        return storage;
+    }
+
+    /** Returns whether this is a directory: it has locks, and reading it is free. */
+    boolean isLocal() {
+        return storage instanceof DirectoryStorage;
+    }
+
+    boolean isEncrypted() {
+        return cipher != null;
+    }
+
+    Transfers transfers(Progress progress) {
+        return new Transfers(scheduler, progress);
+    }
+
+    /** Returns the sorted names with a prefix. */
+    List<String> names(String prefix) throws IOException {
+        return storage instanceof DirectoryStorage(Directory directory)
+                ? directory.list().stream().filter(name -> name.startsWith(prefix)).toList()
+                : List.copyOf(storage.list(prefix).keySet());
+    }
+
+    /**
+     * Lists the objects again. A chunk that is written meanwhile may be missed, and is then just
+     * written twice.
+     */
+    void refresh(Progress progress) throws IOException {
+        try (Transfers transfers = transfers(progress)) {
+            transfers.submit(
+                    () -> storage.list(""),
+                    listed -> {
+                        sizes.clear();
+                        sizes.putAll(listed);
+                    });
+            transfers.finish();
+        }
+    }
+
+    /** Returns the names of the objects that are known to exist. */
+    Set<String> present() {
+        return Collections.unmodifiableSet(sizes.keySet());
+    }
+
+    /** Treats an object as deleted, and returns its size. */
+    long forget(String name) {
+        return Objects.requireNonNullElse(sizes.remove(name), 0L);
+    }
+
+    /**
+     * Returns the first 128 bits of the SHA-256 of some content, or of its MAC if the repository is
+     * encrypted.
+     */
+    UUID digest(byte[] content) {
+        try {
+            ByteBuffer digest =
+                    ByteBuffer.wrap(
+                            cipher == null
+                                    ? MessageDigest.getInstance("SHA-256").digest(content)
+                                    : cipher.digest(content));
+            return new UUID(digest.getLong(), digest.getLong());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot compute a digest", e);
+        }
+    }
+
+    /**
+     * Writes a chunk unless it exists. Returns the number of its bytes if it was written, otherwise
+     * 0.
+     */
+    int ensure(String name, byte[] content) throws Failure {
+        if (has(name, content)) {
+            return 0;
+        }
+        byte[] stored = seal(name, content);
+        try {
+            storage.put(name, stored);
+        } catch (IOException e) {
+            throw new Failure(e);
+        }
+        sizes.put(name, (long) stored.length);
+        return content.length;
+    }
+
+    /**
+     * Only a directory's copy is compared. An object store charges for downloads, and has checksums
+     * of its own.
+     */
+    private boolean has(String name, byte[] content) {
+        if (sizes.getOrDefault(name, 0L) < content.length) {
+            return false;
+        }
+        try {
+            return !isLocal()
+                    || Arrays.equals(content, unseal(name, range(name, 0, Integer.MAX_VALUE)));
+        } catch (IOException | KeyException | LogKVException.Corruption unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads and verifies a chunk.
+     *
+     * @throws LogKVException.Corruption if it is missing or altered, or its key is unknown
+     */
+    byte[] read(String name) throws Failure {
+        try {
+            byte[] content = unseal(name, range(name, 0, Integer.MAX_VALUE));
+            // Decryption has authenticated the name, and with it the digest.
+            if (cipher == null && !Chunk.hasDigest(name, digest(content))) {
+                throw new LogKVException.Corruption(
+                        name, 0, "checksum mismatch in the bytes up to offset " + content.length);
+            }
+            return content;
+        } catch (KeyException e) {
+            throw new LogKVException.Corruption(name, 0, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the unverified bytes of a file that is not in chunks. */
+    ByteSource unchunked(String name) {
+        return (offset, bytes) -> {
+            byte[] content = range(name, offset, bytes);
+            if (content.length < bytes) {
+                throw new LogKVException.Corruption(
+                        name, offset + content.length, "unexpected end of file");
+            }
+            return content;
+        };
+    }
+
+    /**
+     * Returns whether a file that is not in chunks starts like a source, whose bytes are added to a
+     * checksum.
+     */
+    boolean startsLike(
+            String name, ByteSource source, long bytes, CRC32C checksum, Progress progress)
+            throws IOException {
+        for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
+            byte[] content = source.read(at, Chunk.bytesAt(at, bytes));
+            try {
+                if (!Arrays.equals(content, unchunked(name).read(at, content.length))) {
+                    return false;
+                }
+            } catch (LogKVException.Corruption unreadable) {
+                return false;
+            }
+            checksum.update(content);
+            progress.add(content.length);
+        }
+        return true;
+    }
+
+    private byte[] range(String name, long offset, int bytesMax) throws Failure {
+        byte[] content;
+        try {
+            content = storage.get(name, offset, bytesMax);
+        } catch (IOException e) {
+            if (isLocal()) {
+                throw new LogKVException.Corruption(
+                        name, offset, "it cannot be read: " + e.getMessage());
+            }
+            throw new Failure(e); // an outage says nothing about the object
+        }
+        if (content == null) {
+            throw new LogKVException.Corruption(name, 0, "the file is missing");
+        }
+        return content;
+    }
+
+    /** Returns the stored form of an object that is about to be written, and counts its bytes. */
+    byte[] seal(String name, byte[] content) {
+        try {
+            byte[] stored = cipher == null ? content : cipher.encrypt(name, content);
+            writtenBytes.addAndGet(stored.length);
+            return stored;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot encrypt " + name, e);
+        }
+    }
+
+    /** Reverses {@link #seal}. */
+    byte[] unseal(String name, byte[] stored) throws KeyException {
+        try {
+            return cipher == null ? stored : cipher.decrypt(name, stored);
+        } catch (KeyException e) {
+            throw e;
+        } catch (GeneralSecurityException e) {
+            throw new LogKVException.Corruption(
+                    name,
+                    0,
+                    "authentication failed: it was altered, or replaced by another object");
+        }
+    }
+
+    /** Returns the error for a key on a plain repository, or for no key on an encrypted one. */
+    IllegalArgumentException keyMismatch() {
+        return new IllegalArgumentException(
+                "the backups in "
+                        + storage.location()
+                        + (cipher == null
+                                ? " are encrypted; give their key with --backup-key-file (Backup.encrypted)"
+                                : " are not encrypted; omit the key, or use a new repository for encrypted ones"));
+    }
+
+    long writtenBytes() {
+        return writtenBytes.get();
+    }
+}

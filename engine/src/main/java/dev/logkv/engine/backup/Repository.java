@@ -1,0 +1,195 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Directory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open repository: its objects, its catalog, and what is known of both. Engine threads only; not
+ * thread-safe.
+ */
+final class Repository implements AutoCloseable {
+    private final ObjectStore objects;
+    private final BackupCatalog catalog;
+
+    /** Discarded objects that have yet to be deleted. */
+    private final List<String> garbage = new ArrayList<>();
+
+    private @Nullable RepositoryListing contents;
+    private @Nullable KnownFiles known;
+
+    /**
+     * Opens a repository, which may be empty. Its objects determine the kind of its catalog.
+     *
+     * @param isShared whether the leaders of a shard take turns as its writer
+     */
+    Repository(ObjectStore objects, boolean isShared) throws IOException {
+        this.objects = objects;
+        this.catalog =
+                usesHead(objects, isShared)
+                        ? new HeadCatalog(objects, UUID.randomUUID())
+                        : new FileCatalog(objects);
+    }
+
+    private static boolean usesHead(ObjectStore objects, boolean isShared) throws IOException {
+        if (!objects.isLocal() && objects.names(Head.PREFIX).stream().anyMatch(Head::isName)) {
+            return true;
+        }
+        List<String> names = objects.names("");
+        if (names.stream()
+                .anyMatch(name -> Head.isName(name) || RepositoryFiles.isBackupChunk(name))) {
+            return true;
+        }
+        boolean hasFiles =
+                names.stream().anyMatch(name -> RepositoryFiles.backupNumber(name).isPresent());
+        if (hasFiles && isShared) {
+            throw new IllegalArgumentException(
+                    objects.storage().location()
+                            + " has the backups of a single node; use a new repository for those of the cluster");
+        }
+        if (hasFiles && objects.isEncrypted()) {
+            throw objects.keyMismatch();
+        }
+        return !hasFiles && (isShared || objects.isEncrypted() || !objects.isLocal());
+    }
+
+    ObjectStore objects() {
+        return objects;
+    }
+
+    /** Returns the backups as they were last read or written. */
+    RepositoryListing contents() throws IOException {
+        return contents == null ? reload() : contents;
+    }
+
+    /** See {@link BackupCatalog#read}. */
+    RepositoryListing reload() throws IOException {
+        known = null;
+        contents = catalog.read();
+        return contents;
+    }
+
+    KnownFiles known() throws IOException {
+        if (known == null) {
+            known = new KnownFiles(contents().backups());
+        }
+        return known;
+    }
+
+    long generation() {
+        return catalog.generation();
+    }
+
+    /** Returns whether a writer to an object store has begun and not finished. */
+    boolean isClaimed() throws IOException {
+        return !objects.isLocal() && catalog instanceof HeadCatalog heads && heads.isClaimed();
+    }
+
+    /** Returns the cluster that has written last. Not for a writer. */
+    Optional<UUID> cluster() throws IOException {
+        return catalog instanceof HeadCatalog heads ? heads.cluster() : Optional.empty();
+    }
+
+    /** Becomes the writer, and lists the objects. */
+    void claim(@Nullable ShardLeader leader) throws IOException {
+        catalog.claim(leader == null ? null : leader.identity());
+        contents = null;
+        known = null;
+        objects.refresh(Progress.none());
+    }
+
+    /** Commits a backup whose objects are durable; see {@link BackupCatalog#put}. */
+    void commit(StoredBackup backup) throws ObjectStore.Failure {
+        try {
+            RepositoryListing next = contents().with(backup);
+            contents = null; // unknown if the commit fails
+            catalog.put(backup);
+            contents = next;
+        } catch (IOException e) {
+            throw new ObjectStore.Failure(e);
+        }
+    }
+
+    /**
+     * Removes backups. Returns false, and removes none, if a restore from a directory is running.
+     */
+    boolean remove(List<Long> numbers) throws IOException {
+        try (Directory.Exclusion exclusion =
+                objects.storage() instanceof DirectoryStorage(Directory directory)
+                        ? directory.exclude()
+                        : () -> {}) {
+            if (exclusion != null && !numbers.isEmpty()) {
+                contents = null;
+                catalog.remove(numbers);
+            }
+            return exclusion != null;
+        }
+    }
+
+    /**
+     * Gives up the objects that no backup refers to, and returns their size. No backup may be
+     * unreadable or in progress.
+     */
+    long discardUnreferenced() throws IOException {
+        Set<String> unused = new TreeSet<>(objects.present());
+        contents().backups().stream()
+                .flatMap(StoredBackup::references)
+                .distinct()
+                .forEach(file -> file.objects().forEach(unused::remove));
+        unused.removeAll(catalog.objects());
+        unused.removeIf(name -> !Chunk.isName(name) && !RepositoryFiles.isStored(name));
+        if (unused.isEmpty()) {
+            return 0;
+        }
+        known = null;
+        long bytes = unused.stream().mapToLong(objects::forget).sum();
+        if (objects.isLocal()) {
+            // The lock excludes other writers, and a full disk may have no room for a commit.
+            objects.storage().delete(List.copyOf(unused));
+        } else {
+            catalog.endGeneration();
+            garbage.addAll(unused);
+        }
+        return bytes;
+    }
+
+    /**
+     * Deletes the discarded objects of an object store. The listener may write to the repository
+     * meanwhile.
+     */
+    void deleteDiscarded(Progress progress) throws IOException {
+        List<String> names = List.copyOf(garbage);
+        garbage.clear(); // after a failure, the next listing finds them again
+        if (!names.isEmpty()) {
+            try (Transfers transfers = objects.transfers(progress)) {
+                transfers.submit(
+                        () -> {
+                            objects.storage().delete(names);
+                            return names;
+                        },
+                        _ -> {});
+                transfers.finish();
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            catalog.release();
+        } catch (IOException | LogKVException.Locked unreleased) {
+            // All backups are committed, and the next writer takes over as after a crash.
+        } finally {
+            if (objects.storage() instanceof DirectoryStorage(Directory directory)) {
+                directory.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.engine.task.Scheduler;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Runs requests in parallel, and passes their results on in order, on the calling thread. That
+ * thread reports progress while it waits. Engine threads only; not thread-safe.
+ */
+final class Transfers implements AutoCloseable {
+    private static final int PARALLEL_MAX = 8;
+    private static final long REPORT_MILLIS = 50;
+
+    /**
+     * Permits for all but the first request of each instance. A request holds up to two copies of a
+     * chunk, so they take a quarter of the heap at most.
+     */
+    private static final Semaphore EXTRA =
+            new Semaphore(
+                    Math.clamp(
+                            Runtime.getRuntime().maxMemory() / (8L * Chunk.BYTES_MAX),
+                            0,
+                            2 * PARALLEL_MAX));
+
+    /** Receives the result of a request. */
+    @FunctionalInterface
+    interface Sink<T> {
+        void accept(T result) throws IOException;
+    }
+
+    private record Request<T>(FutureTask<T> task, Scheduler.Errand errand, Sink<T> sink) {
+        void deliver() throws IOException {
+            if (task.state() == Future.State.SUCCESS) {
+                sink.accept(task.resultNow());
+                return;
+            }
+            switch (task.exceptionNow()) {
+                case IOException e -> throw e;
+                case RuntimeException e -> throw e;
+                case Error e -> throw e;
+                case Throwable t -> throw new IOException(t);
+            }
+        }
+    }
+
+    private final Scheduler scheduler;
+    private final Progress progress;
+    private final Deque<Request<?>> running = new ArrayDeque<>();
+    private int permits;
+
+    Transfers(Scheduler scheduler, Progress progress) {
+        this.scheduler = scheduler;
+        this.progress = progress;
+    }
+
+    /**
+     * Starts a request once there is room for it. Throws the failure of any earlier request or
+     * sink.
+     */
+    <T> void submit(Callable<T> request, Sink<T> sink) throws IOException {
+        while (running.size() > permits) {
+            if (running.size() < PARALLEL_MAX && EXTRA.tryAcquire()) {
+                permits++;
+            } else {
+                finishOldest();
+            }
+        }
+        var task = new FutureTask<>(request);
+        running.add(new Request<>(task, scheduler.detach("transfer", task), sink));
+        while (!running.isEmpty() && running.getFirst().task.isDone()) {
+            finishOldest();
+        }
+    }
+
+    /** Waits for all requests, and delivers their results. */
+    void finish() throws IOException {
+        while (!running.isEmpty()) {
+            finishOldest();
+        }
+    }
+
+    private void finishOldest() throws IOException {
+        while (!running.getFirst().errand.await(REPORT_MILLIS)) {
+            progress.add(0);
+        }
+        Request<?> oldest = running.removeFirst();
+        if (permits > 0) {
+            permits--;
+            EXTRA.release();
+        }
+        oldest.deliver();
+    }
+
+    /** Waits for the requests that a failure has left running, and drops their results. */
+    @Override
+    public void close() {
+        while (!running.isEmpty()) {
+            if (running.getFirst().errand.await(REPORT_MILLIS)) {
+                running.removeFirst();
+            }
+        }
+        EXTRA.release(permits);
+        permits = 0;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.logkv.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.logkv.Backup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/**
+ * Tests the replies that S3 documents but a healthy server seldom sends, with a scripted one on
+ * loopback.
+ */
+class S3StorageTest {
+    static {
+        System.setProperty("aws.disableEc2Metadata", "true");
+    }
+
+    private record Reply(int status, String body, int missingBytes) {}
+
+    private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
+    private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
+    private final HttpServer server =
+            HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", this::answer);
+    private final S3Client client =
+            S3Provider.builder()
+                    .region(Region.US_EAST_1)
+                    .forcePathStyle(true)
+                    .endpointOverride(
+                            URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
+                    .credentialsProvider(
+                            StaticCredentialsProvider.create(
+                                    AwsBasicCredentials.create("test", "test")))
+                    .build();
+    private final S3Storage storage = new S3Storage(client, "bucket", "p");
+
+    S3StorageTest() throws IOException {
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.stop(0);
+        assertThat(replies).isEmpty();
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        requests.add(exchange);
+        Reply reply = replies.remove();
+        exchange.sendResponseHeaders(reply.status, reply.body.length() + reply.missingBytes);
+        try (var out = exchange.getResponseBody()) {
+            out.write(reply.body.getBytes(StandardCharsets.UTF_8));
+            out.flush();
+        }
+    }
+
+    private void ok(String body) {
+        replies.add(new Reply(200, body, 0));
+    }
+
+    private void error(int status, String code) {
+        replies.add(
+                new Reply(
+                        status,
+                        "<Error><Code>" + code + "</Code><Message>why</Message></Error>",
+                        0));
+    }
+
+    @Test
+    void putIfAbsent_retriesFailuresAndConflicts() throws IOException {
+        error(500, "InternalError");
+        error(409, "ConditionalRequestConflict");
+        ok("");
+        error(412, "PreconditionFailed");
+        error(403, "AccessDenied");
+
+        assertThat(storage.putIfAbsent("a", new byte[1])).isTrue();
+        assertThat(storage.putIfAbsent("a", new byte[1])).isFalse();
+        assertThatThrownBy(() -> storage.putIfAbsent("a", new byte[1])).hasMessageContaining("403");
+        assertThat(requests)
+                .allSatisfy(
+                        request ->
+                                assertThat(request.getRequestHeaders().getFirst("If-None-Match"))
+                                        .isEqualTo("*"));
+    }
+
+    @Test
+    void get_takesOnlyAMissingKeyForAbsence_andRetriesAShortReply() throws IOException {
+        error(404, "NoSuchKey");
+        error(404, "NoSuchBucket");
+        error(416, "InvalidRange");
+        replies.add(new Reply(200, "ab", 1));
+        ok("abc");
+
+        assertThat(storage.get("a", 0, 1)).isNull();
+        assertThatThrownBy(() -> storage.get("a", 0, 1))
+                .hasMessage("GetObject failed with status 404, NoSuchBucket: why");
+        assertThat(storage.get("a", 9, 1)).isEmpty();
+        assertThat(storage.get("a", 2, 3)).hasSize(3);
+        assertThat(requests.getLast().getRequestHeaders().getFirst("Range")).isEqualTo("bytes=2-4");
+    }
+
+    @Test
+    void list_continuesAfterAnEmptyPage() throws IOException {
+        ok(
+                "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken></ListBucketResult>");
+        ok(
+                "<ListBucketResult><Contents><Key>p/a</Key><Size>3</Size></Contents><CommonPrefixes><Prefix>p/b/</Prefix></CommonPrefixes></ListBucketResult>");
+
+        assertThat(storage.list("")).isEqualTo(Map.of("a", 3L, "b/", 0L));
+        assertThat(requests.getLast().getRequestURI()).hasParameter("continuation-token", "t");
+    }
+
+    @Test
+    void delete_sendsBatchesOfAThousand_andReportsErrorsInASuccessfulReply() {
+        ok("<DeleteResult/>");
+        ok("<DeleteResult><Error><Key>p/a</Key><Code>AccessDenied</Code></Error></DeleteResult>");
+
+        assertThatThrownBy(() -> storage.delete(Collections.nCopies(1_001, "a")))
+                .hasMessageContaining("AccessDenied");
+    }
+
+    @Test
+    void malformedLocations_areRefused() {
+        for (String url :
+                List.of(
+                        "s3://",
+                        "s3://id:hidden@bucket/p",
+                        "s3://bucket/p?key=hidden",
+                        "gs://bucket")) {
+            assertThatThrownBy(() -> Backup.at(url))
+                    .hasMessageContaining("s3://BUCKET/PREFIX")
+                    .hasMessageNotContaining("hidden");
+        }
+        for (String prefix : List.of("/a", "a//b", "a/..", "a\n", "a".repeat(257))) {
+            assertThatThrownBy(() -> new S3Storage(client, "bucket", prefix))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.logkv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.ContinuousBackup;
+import dev.logkv.LogKV;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a server's continuous backup, and how it is reported. */
+class BackupsTest {
+    @TempDir Path root;
+
+    private Backup repository() {
+        return Backup.in(root.resolve("backups"));
+    }
+
+    private ServerOptions options() {
+        return ServerOptions.builder()
+                .port(0)
+                .httpPort(0)
+                .backup(repository(), ContinuousBackup.Policy.DEFAULT)
+                .build();
+    }
+
+    private static String page(LogKVServer server, String path) throws IOException {
+        try (InputStream in =
+                URI.create(
+                                "http://127.0.0.1:"
+                                        + server.httpAddress().orElseThrow().getPort()
+                                        + path)
+                        .toURL()
+                        .openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void close_copiesTheLastWrite_whichANewVolumeGetsBack() throws IOException {
+        Path volume = Files.createDirectories(root.resolve("volume/lost+found")).getParent();
+        assertThat(repository().restoreIfEmpty(volume)).isEmpty();
+        try (var server = LogKVServer.start(root.resolve("lost"), options())) {
+            server.execute("SET", "k", "v");
+        }
+
+        assertThat(repository().restoreIfEmpty(volume)).isPresent();
+        assertThat(repository().restoreIfEmpty(volume)).isEmpty();
+        try (var server = LogKVServer.start(volume, options())) {
+            assertThat(text(server.execute("GET", "k"))).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void failure_isAWarningEverywhere_andStopsNoWriter() throws IOException {
+        Files.createFile(Files.createDirectory(root.resolve("backups")).resolve("foreign"));
+        try (var server = LogKVServer.start(root.resolve("store"), options())) {
+            while (!text(server.execute("INFO", "persistence")).contains("backup_status:err")) {
+                server.execute("INCR", "n");
+            }
+
+            assertThat(page(server, "/status.json"))
+                    .contains("degraded", "has no backups", "lag_seconds");
+            assertThat(page(server, "/metrics"))
+                    .contains("logkv_server_backup_warnings 1", "logkv_server_backup_lag_seconds");
+        }
+    }
+
+    @Test
+    void storeInMemory_isRefused() {
+        try (LogKV store = LogKV.inMemory()) {
+            assertThatThrownBy(() -> LogKVServer.start(store, options()))
+                    .hasMessageContaining("in memory");
+        }
+    }
+
+    private static String text(Reply reply) {
+        return ((Reply.Bulk) reply).text();
+    }
+}

@@ -1,0 +1,331 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.KEY;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup.Policy;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.build.Effort;
+import dev.logkv.engine.backup.BackgroundBackup;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.tests.backup.MemoryBucket.Fault;
+import dev.logkv.tests.support.Interception;
+import dev.logkv.tests.support.QuietLog;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests the background backup to an object store, round by round: outages, takeovers, retention and
+ * cost.
+ */
+class ContinuousBackupTest {
+    private final BackupSite site = new BackupSite();
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final BackupRepository reader = site.backups(bucket.client());
+    private final QuietLog quiet = new QuietLog();
+    private Supplier<Fault> faults = () -> Fault.NONE;
+    private final BackupRepository writer = site.backups(bucket.client(() -> faults.get()));
+
+    @AfterEach
+    void close() {
+        quiet.close();
+        site.fs.assertNothingLeaked();
+    }
+
+    private void run(BackgroundBackup backup, int rounds) {
+        for (int i = 0; i < rounds; i++) {
+            site.scheduler.advance(backup.round());
+        }
+    }
+
+    private static void put(LogKV store, String text) {
+        store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
+        store.sync();
+    }
+
+    @Test
+    void round_withRandomFaults_hasAlwaysCopiedWhatItsStatusSays() {
+        for (int seed = 0;
+                seed < Integer.getInteger("logkv.backup.seeds", Effort.of(1, 100));
+                seed++) {
+            var random = new SplittableRandom(seed);
+            try (LogKV store = site.open(STORE)) {
+                BackgroundBackup backup =
+                        writer.unstarted(
+                                STORE,
+                                new Policy(
+                                        Duration.ofSeconds(30), Duration.ofSeconds(10), 1 << 20));
+                NavigableMap<Long, Long> written = new TreeMap<>();
+                faults =
+                        () -> {
+                            if (random.nextInt(6)
+                                    == 0) { // time passes and the store is written during requests
+                                site.clock.advance(700);
+                                put(store, " ".repeat(random.nextInt(900)) + site.clock.millis());
+                                written.put(site.clock.millis(), store.stats().sequence());
+                            }
+                            if (random.nextInt(60) == 0) {
+                                bucket.deliverLate();
+                            }
+                            return random.nextInt(20) == 0
+                                    ? Fault.values()[random.nextInt(Fault.values().length)]
+                                    : Fault.NONE;
+                        };
+                for (int round = 0; round < 80; round++) {
+                    run(backup, 1);
+                    if (random.nextInt(10) == 0) {
+                        store.compact();
+                    }
+                    var safe =
+                            written.floorEntry(
+                                    site.clock.millis() - backup.status().lag().toMillis());
+                    if (backup.status().hasBackup() && safe != null) {
+                        assertThat(Long.parseLong(site.newestText(reader).strip()))
+                                .as("seed %s", seed)
+                                .isGreaterThanOrEqualTo(safe.getKey());
+                        assertThat(backup.status().sequence())
+                                .isGreaterThanOrEqualTo(safe.getValue());
+                        assertThat(reader.verify(NONE).problems()).isEmpty();
+                    }
+                    Fault _ = faults.get();
+                }
+                faults = () -> Fault.NONE;
+                run(backup, 70);
+                assertThat(backup.status().problem()).as("seed %s", seed).isEmpty();
+                backup.finish();
+                assertThat(site.newestText(reader).strip()).isEqualTo(written.lastKey().toString());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 30})
+    void outage_isReported_keepsToItsDiskBudget_andIsCaughtUp(int budget) {
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup =
+                    writer.unstarted(
+                            STORE, new Policy(Duration.ofDays(1), Duration.ofHours(1), budget));
+            run(backup, 1);
+            faults = () -> Fault.THROTTLED;
+            long during = site.put(store, "during");
+            for (int i = 0; i < 5; i++) {
+                run(backup, 1);
+                put(store, "later");
+                store.compact();
+            }
+            assertThat(backup.status().problem().orElseThrow())
+                    .contains("memory://bucket", "THROTTLED");
+            assertThat(backup.status().lag()).isGreaterThan(Duration.ofMinutes(2));
+
+            faults = () -> Fault.NONE;
+            run(backup, 5);
+
+            assertThat(backup.status().problem()).isEmpty();
+            assertThat(site.newestText(reader)).isEqualTo("later");
+            if (budget == 1) {
+                assertThatThrownBy(() -> site.textAt(reader, during))
+                        .hasMessageContaining("do not cover");
+            } else {
+                assertThat(site.textAt(reader, during)).isEqualTo("during");
+            }
+            backup.finish();
+        }
+    }
+
+    /**
+     * The old writer sleeps before each of its requests in turn, while a new one shares what it is
+     * about to delete.
+     */
+    @Test
+    void takeover_atAnyRequestOfTheOldWriter_leavesTheNewBackupsIntact() {
+        for (String text : List.of("first", "second")) {
+            try (LogKV store = site.open(STORE)) {
+                site.put(store, text);
+                store.compact();
+            }
+            reader.create(STORE, NONE);
+        }
+        reader.restore(COPY, new RestorePoint.OfBackup(1), NONE);
+        site.put(COPY, "new");
+        site.put(STORE, "old");
+        for (int nth = 0; ; nth++) {
+            MemoryBucket shared = bucket.copy();
+            BackupRepository successor = site.backups(shared.client()).adopting();
+            int[] left = {nth};
+            BackupRepository old =
+                    site.backups(
+                            shared.client(
+                                    () -> {
+                                        // Until the old writer has claimed the repository, it is
+                                        // not the older one.
+                                        if (!shared.objects
+                                                        .lastKey()
+                                                        .equals(bucket.objects.lastKey())
+                                                && shared.objects.tailMap("head").size() == 1
+                                                && left[0]-- == 0) {
+                                            successor.create(COPY, NONE);
+                                        }
+                                        return Fault.NONE;
+                                    }));
+            try {
+                old.follow(STORE, Duration.ofHours(1), 1, _ -> false, NONE);
+            } catch (LogKVException.Locked e) {
+                assertThat(e).hasMessageContaining("fenced off");
+            }
+            if (left[0] >= 0) {
+                assertThat(nth).isGreaterThan(8);
+                return;
+            }
+            assertThat(successor.verify(NONE).problems()).as("request %s", nth).isEmpty();
+            assertThat(site.newestText(successor)).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void replacedStore_staysFencedOff_evenAfterItsRestart() {
+        site.put(STORE, "old");
+        BackgroundBackup old = writer.unstarted(STORE, Policy.DEFAULT);
+        run(old, 1);
+        reader.restore(COPY, new RestorePoint.Newest(), NONE);
+        site.put(COPY, "new");
+        reader.unstarted(COPY, Policy.DEFAULT).finish();
+        site.put(STORE, "stale");
+        run(old, 4);
+        old.finish();
+        BackgroundBackup restarted = writer.unstarted(STORE, Policy.DEFAULT);
+        restarted.finish();
+
+        assertThat(old.status().problem().orElseThrow()).contains("fenced off");
+        assertThat(restarted.status().problem().orElseThrow())
+                .contains("does not continue", "--adopt");
+        assertThat(site.newestText(reader)).isEqualTo("new");
+    }
+
+    @Test
+    void manualBackupAndPrune_interruptItOnlyBriefly() {
+        site.put(STORE, "one");
+        BackgroundBackup backup = writer.unstarted(STORE, Policy.DEFAULT);
+        run(backup, 1);
+        long manual = reader.create(STORE, NONE).number();
+        reader.prune(1);
+        site.put(STORE, "two");
+        run(backup, 3);
+
+        assertThat(backup.status().problem()).isEmpty();
+        assertThat(site.newestText(reader)).isEqualTo("two");
+        assertThat(site.text(reader, new RestorePoint.OfBackup(manual), 0)).isEqualTo("one");
+        backup.finish();
+    }
+
+    @Test
+    void leaders_takeTurns_butNotWithAnOlderTermOrCluster() {
+        site.put(STORE, "start");
+        site.copy(STORE, COPY);
+        BackupRepository shard = reader.shard(0);
+        Map<Long, String> points = new TreeMap<>();
+        for (int term = 1; term <= 4; term++) {
+            Path replica = term % 2 == 0 ? COPY : STORE;
+            BackgroundBackup backup =
+                    writer.asLeader(new UUID(0, term / 4), 0, term)
+                            .unstarted(replica, Policy.DEFAULT);
+            run(backup, 1);
+            points.put(site.put(replica, "term " + term), "term " + term);
+            backup.finish();
+            BackgroundBackup stale =
+                    writer.asLeader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99)
+                            .unstarted(STORE, Policy.DEFAULT);
+            stale.finish();
+            assertThat(stale.status().problem().orElseThrow()).contains("fenced off");
+        }
+        points.forEach((millis, text) -> assertThat(site.textAt(shard, millis)).isEqualTo(text));
+        BackgroundBackup foreign =
+                writer.asLeader(new UUID(7, 7), 1, 1).unstarted(STORE, Policy.DEFAULT);
+        foreign.finish();
+        assertThat(foreign.status().problem().orElseThrow()).contains("another cluster");
+        assertThat(reader.shards()).containsExactly(0);
+    }
+
+    @Test
+    void retention_keepsItsWholePeriod_andDeletesTheRest() {
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup =
+                    writer.unstarted(STORE, Policy.DEFAULT.withRetention(Duration.ofHours(5)));
+            List<Long> times = new ArrayList<>();
+            for (int hour = 0; hour < 12; hour++) {
+                times.add(site.put(store, "hour " + hour));
+                store.compact();
+                site.scheduler.advance(3_600_000);
+                run(backup, 1);
+            }
+            backup.finish();
+
+            assertThat(site.textAt(reader, times.get(8))).isEqualTo("hour 8");
+            assertThatThrownBy(() -> site.textAt(reader, times.get(3)))
+                    .hasMessageContaining("do not cover");
+            assertThat(bucket.objects)
+                    .as("no garbage")
+                    .hasSize((int) reader.verify(NONE).files() + 1);
+        }
+    }
+
+    /** The costs in docs/backups.md are calculated from the printed counts. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60, 1})
+    void requests_followTheWrites(int writeEverySeconds) {
+        int seconds = Effort.of(300, 3_600);
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup = writer.unstarted(STORE, Policy.DEFAULT);
+            run(backup, 1);
+            bucket.requests.clear();
+            int writes = 0;
+            for (int second = 0; second < seconds; second++) {
+                if (writeEverySeconds > 0 && second % writeEverySeconds == 0) {
+                    put(store, "write " + ++writes);
+                }
+                run(backup, 1);
+            }
+            System.out.println(writes + " writes in " + seconds + " s: " + bucket.requests);
+
+            assertThat(bucket.requests.get("PUT")).isLessThanOrEqualTo(2 * writes + seconds / 30);
+            assertThat(reader.verify(NONE).files())
+                    .as("small chunks are merged")
+                    .isLessThan(seconds / 3);
+            backup.finish();
+        }
+    }
+
+    @Test
+    void storage_thatIgnoresConditionalWrites_isRefused() {
+        site.put(STORE, "text");
+        BackupStorage careless =
+                Interception.of(
+                        BackupStorage.class,
+                        (_, method, arguments) -> {
+                            Object result = Interception.call(bucket.client(), method, arguments);
+                            return result instanceof Boolean ? true : result;
+                        });
+
+        assertThatThrownBy(() -> site.backups(careless).create(STORE, NONE))
+                .hasMessageContaining("If-None-Match");
+    }
+}

@@ -1,0 +1,124 @@
+package dev.logkv.tests.backup;
+
+import dev.logkv.BackupStorage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** An object store in memory, whose clients suffer the faults of a network. Not thread-safe. */
+public final class MemoryBucket {
+    /** What happens to a request. */
+    public enum Fault {
+        NONE,
+        /** It is refused, and has no effect. */
+        THROTTLED,
+        /** It takes effect, but the call fails. */
+        REPLY_LOST,
+        /** It takes effect twice, because the client repeats it after a lost reply. */
+        REPEATED,
+        /** The call times out, and the request arrives at {@link #deliverLate}. */
+        LATE
+    }
+
+    public final NavigableMap<String, byte[]> objects = new TreeMap<>();
+
+    /** The number of requests of each kind, as S3 would bill them. */
+    public final Map<String, Integer> requests = new TreeMap<>();
+
+    private final List<Supplier<?>> late = new ArrayList<>();
+
+    public MemoryBucket copy() {
+        var copy = new MemoryBucket();
+        copy.objects.putAll(objects);
+        return copy;
+    }
+
+    public void deliverLate() {
+        late.reversed().forEach(Supplier::get);
+        late.clear();
+    }
+
+    public void flipBit(String name) {
+        byte[] bytes = objects.get(name).clone();
+        bytes[bytes.length / 2] ^= 1;
+        objects.put(name, bytes);
+    }
+
+    public BackupStorage client() {
+        return client(() -> Fault.NONE);
+    }
+
+    /** Returns a client that asks for the fate of each request just before it. */
+    public BackupStorage client(Supplier<Fault> faults) {
+        return new BackupStorage() {
+            @Override
+            public String location() {
+                return "memory://bucket";
+            }
+
+            @Override
+            public void put(String name, byte[] content) throws IOException {
+                send("PUT", () -> objects.put(name, content));
+            }
+
+            @Override
+            public boolean putIfAbsent(String name, byte[] content) throws IOException {
+                return send("PUT", () -> objects.putIfAbsent(name, content) == null);
+            }
+
+            @Override
+            public byte[] get(String name, long offset, int bytesMax) throws IOException {
+                byte[] all = send("GET", () -> objects.get(name));
+                return all == null
+                        ? null
+                        : Arrays.copyOfRange(
+                                all,
+                                (int) Math.min(offset, all.length),
+                                (int) Math.min(offset + bytesMax, all.length));
+            }
+
+            @Override
+            public SortedMap<String, Long> list(String prefix) throws IOException {
+                SortedMap<String, Long> sizes = new TreeMap<>();
+                send("LIST", () -> objects.subMap(prefix, prefix + Character.MAX_VALUE))
+                        .forEach(
+                                (name, bytes) -> {
+                                    int slash = name.indexOf('/', prefix.length());
+                                    sizes.put(
+                                            slash < 0 ? name : name.substring(0, slash + 1),
+                                            slash < 0 ? bytes.length : 0L);
+                                });
+                requests.merge("LIST", sizes.size() / 1_000, Integer::sum);
+                return sizes;
+            }
+
+            @Override
+            public void delete(List<String> names) throws IOException {
+                send("DELETE", () -> objects.keySet().removeAll(Set.copyOf(names)));
+            }
+
+            private <T> T send(String kind, Supplier<T> request) throws IOException {
+                Fault fault = faults.get();
+                requests.merge(kind, 1, Integer::sum);
+                switch (fault) {
+                    case NONE, THROTTLED -> {}
+                    case REPLY_LOST, REPEATED -> {
+                        T _ = request.get();
+                    }
+                    case LATE -> late.add(request);
+                }
+                if (fault != Fault.NONE && fault != Fault.REPEATED) {
+                    throw new IOException("injected: " + fault);
+                }
+                return request.get();
+            }
+        };
+    }
+}
