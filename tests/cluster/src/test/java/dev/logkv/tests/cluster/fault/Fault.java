@@ -39,7 +39,8 @@ enum Fault {
     MOVE_LEADER(MembershipFaults::moveLeader),
     REBALANCE(MembershipFaults::rebalance),
     SPLIT(SplitFaults::interrupted),
-    SPLIT_CRASH(SplitFaults::crashing);
+    SPLIT_EARLY_CRASH(stage -> SplitFaults.crashing(stage, 0)),
+    SPLIT_LATE_CRASH(stage -> SplitFaults.crashing(stage, 21));
 
     @SuppressWarnings("ImmutableEnumChecker") // a stateless function
     private final Consumer<Stage> injection;

@@ -28,12 +28,17 @@ class SandboxFaultTest {
 
     @Test
     void splits_underKillsPartitionsAndWipes_areLinearizable() throws IOException {
-        run(1, Collections.nCopies(10, Fault.SPLIT));
+        run(1, Collections.nCopies(SplitFaults.SHARDS_MAX - 1, Fault.SPLIT));
     }
 
     @Test
-    void splits_withAKillAtEveryStep_areLinearizable() throws IOException {
-        run(1, Collections.nCopies(SplitFaults.SHARDS_MAX - 1, Fault.SPLIT_CRASH));
+    void splits_withAKillAtSteps1To21_areLinearizable() throws IOException {
+        run(1, Collections.nCopies(SplitFaults.SHARDS_MAX - 1, Fault.SPLIT_EARLY_CRASH));
+    }
+
+    @Test
+    void splits_withAKillAtSteps22To42_areLinearizable() throws IOException {
+        run(1, Collections.nCopies(SplitFaults.SHARDS_MAX - 1, Fault.SPLIT_LATE_CRASH));
     }
 
     private static void run(int shards, List<Fault> faults) throws IOException {

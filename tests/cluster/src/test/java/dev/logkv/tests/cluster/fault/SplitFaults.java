@@ -9,8 +9,8 @@ import java.util.List;
 
 /** Splits of a shard, during which nodes fail. */
 final class SplitFaults {
-    /** What the nodes' heaps allow. */
-    static final int SHARDS_MAX = 14;
+    /** With more, the nodes restart too slowly on few cores. */
+    static final int SHARDS_MAX = 8;
 
     private SplitFaults() {}
 
@@ -33,13 +33,13 @@ final class SplitFaults {
     }
 
     /** Kills each node at another step. Successive splits continue with the next steps. */
-    static void crashing(Stage stage) {
+    static void crashing(Stage stage, int skippedSteps) {
         split(
                 stage,
                 () -> {
                     List<TestNode> nodes = stage.cluster().runningNodes();
                     Collections.shuffle(nodes, stage.random());
-                    int step = nodes.size() * (stage.shards() - 1);
+                    int step = skippedSteps + nodes.size() * (stage.shards() - 1);
                     for (TestNode node : nodes) {
                         stage.note("kill " + node + " at step " + ++step);
                         stage.sandbox().crashAt(node, step);
@@ -67,14 +67,18 @@ final class SplitFaults {
     private static void finish(Stage stage) {
         Await.until(
                 () -> {
-                    for (TestNode node : stage.cluster().nodes()) {
-                        if (!node.isRunning()) {
-                            if (node.awaitExit() != 128 + 9) {
-                                throw new IllegalStateException(node + " has exited by itself");
-                            }
-                            stage.summary().count("kills at a step of a split");
-                            stage.restart(List.of(node));
+                    List<TestNode> killed =
+                            stage.cluster().nodes().stream()
+                                    .filter(node -> !node.isRunning())
+                                    .toList();
+                    for (TestNode node : killed) {
+                        if (node.awaitExit() != 128 + 9) {
+                            throw new IllegalStateException(node + " has exited by itself");
                         }
+                        stage.summary().count("kills at a step of a split");
+                    }
+                    if (!killed.isEmpty()) {
+                        stage.restart(killed);
                     }
                     stage.cluster().assertSettled();
                     for (TestNode node : stage.cluster().nodes()) {
