@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Stats;
 import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.measure.BusyThreads;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Member;
 import dev.logkv.server.spi.Topology.Shard;
@@ -41,7 +42,7 @@ final class Health {
     /** How often the event loop calls {@link #beat}. */
     static final long BEAT_SECONDS = 1;
 
-    /** An event loop that has not beaten for this long is stuck. */
+    /** After this long without a beat or a result, the event loop or a shard thread is stuck. */
     private static final long STUCK_SECONDS = 5;
 
     private static final Pattern SHARD = Pattern.compile("shard=(\\d{1,5})");
@@ -49,6 +50,7 @@ final class Health {
     private final Supplier<List<LogKV>> stores;
     private final Supplier<@Nullable Topology> topology;
     private final Supplier<List<String>> certificateProblems;
+    private final BusyThreads shardThreads;
     private final LongSupplier nanos;
     private volatile long beatNanos;
     private volatile boolean stopping;
@@ -58,10 +60,12 @@ final class Health {
             Supplier<List<LogKV>> stores,
             Supplier<@Nullable Topology> topology,
             Supplier<List<String>> certificateProblems,
+            BusyThreads shardThreads,
             LongSupplier nanos) {
         this.certificateProblems = certificateProblems;
         this.stores = stores;
         this.topology = topology;
+        this.shardThreads = shardThreads;
         this.nanos = nanos;
         beatNanos = nanos.getAsLong();
     }
@@ -120,6 +124,11 @@ final class Health {
         if (silentSeconds >= STUCK_SECONDS) {
             return Findings.failed(
                     "the event loop has been stuck for " + silentSeconds + " seconds");
+        }
+        long busySeconds =
+                TimeUnit.NANOSECONDS.toSeconds(shardThreads.longestNanos(nanos.getAsLong()));
+        if (busySeconds >= STUCK_SECONDS) {
+            return Findings.failed("a shard thread has been stuck for " + busySeconds + " seconds");
         }
         Topology current = topology.get();
         Member self = current == null ? null : current.member(current.self());

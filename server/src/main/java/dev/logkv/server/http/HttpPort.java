@@ -77,6 +77,7 @@ public final class HttpPort implements AutoCloseable {
                         deployment.stores()::all,
                         () -> cluster == null ? null : cluster.topology(),
                         certificates::problems,
+                        statistics.busyThreads(),
                         System::nanoTime);
         status = new StatusPage(deployment, statistics, slowLog, health, certificates);
         statistics.onProgress(health::beat);

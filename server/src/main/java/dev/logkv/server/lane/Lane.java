@@ -305,6 +305,17 @@ public final class Lane implements Owner {
                 });
     }
 
+    /**
+     * Schedules a round, which finds out what has changed. After a split, watches cannot wait for
+     * it: the new shard's lane may change their keys and run their transactions first.
+     */
+    public void topologyChanged() {
+        if (!watches.isEmpty() && !backend.slots().equals(keyspace.slots())) {
+            watches.invalidateAll();
+        }
+        scheduleRound();
+    }
+
     public void scheduleSweep() {
         sweepDue = true;
         scheduleRound();

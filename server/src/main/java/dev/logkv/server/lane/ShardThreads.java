@@ -1,6 +1,7 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Limits;
+import dev.logkv.server.measure.BusyThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,10 +19,12 @@ public final class ShardThreads {
 
     private final Executor loop;
     private final ExecutorService pool;
+    private final BusyThreads busy;
     private final int count;
 
-    public ShardThreads(Executor loop, Limits limits) {
+    public ShardThreads(Executor loop, Limits limits, BusyThreads busy) {
         this.loop = loop;
+        this.busy = busy;
         count = limits.shardThreads();
 
         pool =
@@ -54,8 +57,10 @@ public final class ShardThreads {
                 () -> {
                     if (!isClaimed.getAndSet(true)) {
                         try {
+                            busy.begin(System.nanoTime());
                             work.run();
                         } finally {
+                            busy.end();
                             Loaders.post(loop, continuation);
                         }
                     }

@@ -13,6 +13,10 @@ import java.util.function.Predicate;
 final class Watches {
     private final Map<Key, Set<WatchedKeys>> byKey = new HashMap<>();
 
+    boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
     void add(WatchedKeys watcher, Key key, boolean exists, long deadline) {
         if (watcher.add(key, exists, deadline, () -> remove(watcher, key))) {
             byKey.computeIfAbsent(key, _ -> new HashSet<>(2)).add(watcher);

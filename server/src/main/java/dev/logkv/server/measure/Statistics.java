@@ -66,6 +66,7 @@ public final class Statistics {
     private static final int COMMAND_COUNTERS = CommandCounter.values().length;
 
     private final AtomicLongArray counters = new AtomicLongArray(Counter.values().length);
+    private final BusyThreads busyThreads = new BusyThreads();
     private final Samples samples = new Samples();
     private final UnsupportedCommands unsupported = new UnsupportedCommands();
     private final AtomicLongArray gauges = new AtomicLongArray(Gauge.values().length);
@@ -98,6 +99,10 @@ public final class Statistics {
     /** Reports that the event loop is not stuck, although a long command occupies it. */
     public void reportProgress() {
         progressListener.run();
+    }
+
+    public BusyThreads busyThreads() {
+        return busyThreads;
     }
 
     public LatencySpikes spikes() {

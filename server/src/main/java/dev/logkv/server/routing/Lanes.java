@@ -70,7 +70,7 @@ public final class Lanes {
                         node.limits().commandBytesMax(),
                         cluster != null || homeBackend.committer().syncs(),
                         this::ofKey);
-        threads = new ShardThreads(node.loop(), node.limits());
+        threads = new ShardThreads(node.loop(), node.limits(), node.statistics().busyThreads());
         home = new Lane(node, homeBackend, memory, parking, threads, null, this::becameIdle);
         home.checkLayout();
         all.add(home);
@@ -195,7 +195,7 @@ public final class Lanes {
 
     /** Lets each lane find out whether it leads, and routes the waiting requests again. */
     void topologyChanged() {
-        all.forEach(Lane::scheduleRound);
+        all.forEach(Lane::topologyChanged);
         Objects.requireNonNull(leaders).retry();
         if (switchover != null) {
             switchover.topologyChanged();

@@ -10,6 +10,7 @@ import dev.logkv.Options;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.server.measure.BusyThreads;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HealthTest {
     @TempDir Path temp;
 
+    private final BusyThreads shardThreads = new BusyThreads();
     private final AtomicLong nanos = new AtomicLong();
 
     @Test
@@ -43,6 +45,22 @@ class HealthTest {
             assertThat(text(health)).isEqualTo("503 the event loop has been stuck for 7 seconds");
 
             health.beat();
+            assertThat(text(health)).isEqualTo("200 ok");
+        }
+    }
+
+    @Test
+    void check_withAStuckShardThread_failsUntilItsWorkEnds() {
+        try (LogKV store = LogKV.inMemory()) {
+            var health = health(store);
+            shardThreads.begin(nanos.getAndAdd(TimeUnit.SECONDS.toNanos(4)));
+            health.beat();
+            assertThat(text(health)).isEqualTo("200 ok");
+
+            nanos.addAndGet(TimeUnit.SECONDS.toNanos(3));
+            assertThat(text(health)).isEqualTo("503 a shard thread has been stuck for 7 seconds");
+
+            shardThreads.end();
             assertThat(text(health)).isEqualTo("200 ok");
         }
     }
@@ -92,7 +110,7 @@ class HealthTest {
     }
 
     private Health health(LogKV store) {
-        return new Health(() -> List.of(store), () -> null, List::of, nanos::get);
+        return new Health(() -> List.of(store), () -> null, List::of, shardThreads, nanos::get);
     }
 
     private static String text(Health health) {

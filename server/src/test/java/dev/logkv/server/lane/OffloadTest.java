@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
@@ -82,6 +83,31 @@ class OffloadTest {
     }
 
     @Test
+    void watch_whoseKeyLeavesTheShardDuringARound_abortsTheTransaction() {
+        node.run("WATCH b");
+        hold(0, "INCR {b}other");
+        Topology old = node.cluster().topology();
+        Topology.Shard child = old.shards().get(1);
+        List<Topology.Shard> shards =
+                List.of(
+                        withSlots(old.shards().getFirst(), 0, 100),
+                        withSlots(child, 101, child.lastSlot()),
+                        old.shards().getLast());
+        node.cluster()
+                .setTopology(
+                        new Topology(
+                                old.clusterId(),
+                                old.version() + 1,
+                                old.self(),
+                                old.members(),
+                                shards,
+                                old.settings()));
+
+        assertThat(node.send("SET b 5").read()).isEqualTo("+OK");
+        assertThat(node.run("MULTI", "SET b 1", "EXEC")).isEqualTo("*nil");
+    }
+
+    @Test
     void detach_waitsForTheThread() {
         RespClient client = hold(0, "INCR b");
         CompletableFuture<Void> detached = node.cluster().observer().detach(node.replica(0));
@@ -137,6 +163,18 @@ class OffloadTest {
         node.run("MONITOR");
         node.send("INCR b", "INCR c");
         assertThat(node.client().read(2)).allMatch(line -> line.contains("INCR"));
+    }
+
+    private static Topology.Shard withSlots(Topology.Shard shard, int first, int last) {
+        return new Topology.Shard(
+                shard.index(),
+                first,
+                last,
+                shard.term(),
+                shard.leader(),
+                shard.assigned(),
+                shard.copies(),
+                true);
     }
 
     /** Sends a pipeline, and returns once a shard thread is inside its first write. */
