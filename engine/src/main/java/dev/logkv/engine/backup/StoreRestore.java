@@ -156,16 +156,18 @@ final class StoreRestore {
         directory.sync();
         // The log is first, because a running backup replaces its newest chunks.
         LogEnd end = copyLast(directory);
-        try (var downloads = new Downloads(repository.objects(), progress)) {
+        try (Transfers syncs = repository.objects().transfers(progress);
+                var downloads = new Downloads(repository.objects(), progress)) {
             for (StoredPart part : plan.log().reversed().subList(1, plan.log().size())) {
                 // The next segment is chained to the header of one without records.
                 boolean mayShrink = part.file().bytes() > SegmentHeader.BYTES;
-                downloads.add(part.file(), writer(directory, part.file(), mayShrink));
+                downloads.add(part.file(), writer(directory, part.file(), mayShrink, syncs));
             }
             for (StoredFile file : plan.files()) {
-                downloads.add(file, writer(directory, file, false));
+                downloads.add(file, writer(directory, file, false, syncs));
             }
             downloads.finish();
+            syncs.finish();
         } finally {
             if (copy != null) {
                 copy.close();
@@ -210,7 +212,9 @@ final class StoreRestore {
         }
     }
 
-    private Downloads.Target writer(Directory directory, StoredFile stored, boolean mayShrink) {
+    /** Each file is synced while the next one arrives. */
+    private Downloads.Target writer(
+            Directory directory, StoredFile stored, boolean mayShrink, Transfers syncs) {
         return (offset, piece) -> {
             if (offset == 0) {
                 copy = directory.create(RepositoryFiles.storeName(stored.name()));
@@ -221,8 +225,16 @@ final class StoreRestore {
                 if (RepositoryFiles.isLog(stored.name())) {
                     extend(file, stored.bytes(), mayShrink);
                 }
-                file.fsync();
-                file.close();
+                syncs.finish();
+                copy = null;
+                syncs.submit(
+                        () -> {
+                            try (file) {
+                                file.fsync();
+                                return stored;
+                            }
+                        },
+                        _ -> {});
             }
         };
     }

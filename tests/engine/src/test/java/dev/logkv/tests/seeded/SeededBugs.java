@@ -563,8 +563,8 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a restored store is there before its files are durable",
                         "backup/StoreRestore.java",
-                        "file.fsync(); file.close();",
-                        "file.close();",
+                        "file.fsync(); return stored;",
+                        "return stored;",
                         "backups restored"));
     }
 
