@@ -34,6 +34,9 @@ final class Appender extends GrpcLogAppender {
     /** Half the default election timeout. */
     private static final long HEARTBEAT_MILLIS = 300;
 
+    /** How long entries are collected for a follower that the majority does not need. */
+    private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final String CLOCK_PARAMETER = "logkv.clock";
 
     private final AwaitForSignal signal = new LatchedSignal();
@@ -78,6 +81,7 @@ final class Appender extends GrpcLogAppender {
     @Override
     public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
         checkSilentNewcomer();
+        collectIfSpare();
         TermIndex start = super.shouldNotifyToInstallSnapshot();
         FollowerInfo follower = getFollower();
         // Ratis would notify forever if the follower's snapshot ends just before the log starts.
@@ -131,6 +135,18 @@ final class Appender extends GrpcLogAppender {
         if (follower.getLastRpcResponseTime().elapsedTimeMs() > 2 * HEARTBEAT_MILLIS
                 && getLeaderState().isFollowerBootstrapping(follower)) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    /**
+     * A follower that lacks committed entries is not the one for which rounds wait. Sending it
+     * batches saves most of its messages and fsyncs. If the other one stalls, this one catches up
+     * with the next batch, and they swap roles.
+     */
+    private void collectIfSpare() {
+        if (getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex()
+                && !getLeaderState().isFollowerBootstrapping(getFollower())) {
+            LockSupport.parkNanos(BATCH_NANOS);
         }
     }
 
