@@ -121,7 +121,12 @@ public final class Backup {
      * repository, if any has.
      */
     public Optional<UUID> cluster() {
-        return repository.cluster();
+        return leader().map(ContinuousBackup.Leader::cluster);
+    }
+
+    /** Returns the leader that has last written to this shard's repository, if any has. */
+    public Optional<ContinuousBackup.Leader> leader() {
+        return repository.leader();
     }
 
     /**
@@ -246,12 +251,13 @@ public final class Backup {
 
     /**
      * Starts the continuous backup of a replica that leads a {@linkplain #shard shard}; a node of a
-     * cluster calls this. It takes over from earlier leaders. The repository refuses lower terms,
-     * unrelated clusters, and a cluster that a restored one has replaced.
+     * cluster calls this. It takes over from earlier leaders. The repository refuses lower terms.
+     * Unless the handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated
+     * or replaced.
      */
     public ContinuousBackup startAsLeader(
-            Path store, ContinuousBackup.Policy policy, UUID cluster, int shard, long term) {
-        return repository.asLeader(cluster, shard, term).start(store, policy);
+            Path store, ContinuousBackup.Policy policy, ContinuousBackup.Leader leader) {
+        return repository.asLeader(leader).start(store, policy);
     }
 
     /**
@@ -267,11 +273,18 @@ public final class Backup {
      * #isEmpty}. An interrupted restore is repeated.
      *
      * @return empty if nothing was restored
+     * @throws IllegalArgumentException if the repository is a directory that is missing or
+     *     inaccessible, or has only the backups of shards
      */
     public Optional<Restored> restoreIfEmpty(Path target) {
-        return repository.hasStore(target) || isEmpty()
-                ? Optional.empty()
-                : Optional.of(restore(target));
+        if (repository.hasStore(target)) {
+            return Optional.empty();
+        }
+        if (!isEmpty()) {
+            return Optional.of(restore(target));
+        }
+        repository.checkUnused();
+        return Optional.empty();
     }
 
     /** Returns the backups and the restorable time spans. Reads only one small file per backup. */

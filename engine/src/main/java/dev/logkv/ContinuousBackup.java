@@ -2,6 +2,7 @@ package dev.logkv;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A backup that {@linkplain Backup#start runs in the background} and copies a store's new writes
@@ -19,6 +20,15 @@ public interface ContinuousBackup extends AutoCloseable {
      */
     @Override
     void close();
+
+    /**
+     * The leader of a shard, as its repository records it.
+     *
+     * @param cluster the cluster's id. A recovered cluster keeps the upper 64 bits of the lost
+     *     one's
+     * @param term grows with each leader of the shard
+     */
+    record Leader(UUID cluster, int shard, long term, int firstSlot, int lastSlot) {}
 
     /**
      * The settings of a continuous backup.

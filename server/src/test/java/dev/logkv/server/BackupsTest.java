@@ -46,6 +46,9 @@ class BackupsTest {
     @Test
     void close_copiesTheLastWrite_whichANewVolumeGetsBack() throws IOException {
         Path volume = Files.createDirectories(root.resolve("volume/lost+found")).getParent();
+        assertThatThrownBy(() -> repository().restoreIfEmpty(volume))
+                .hasMessageContaining("missing or inaccessible");
+        Files.createDirectory(root.resolve("backups"));
         assertThat(repository().restoreIfEmpty(volume)).isEmpty();
         try (var server = LogKVServer.start(root.resolve("lost"), options())) {
             server.execute("SET", "k", "v");

@@ -66,8 +66,15 @@ public final class BackupsCommand implements Callable<Integer> {
         if (shards.isEmpty()) {
             return list(repository);
         }
+        boolean isCluster = repository.shard(0).cluster().isPresent();
+        if (isCluster) {
+            shards = shards.stream().filter(shard -> !skips(repository.shard(shard))).toList();
+        }
         // A script expects one object per shard.
-        int exitCode = json || repository.isEmpty() ? ExitCodes.OK : list(repository);
+        int exitCode =
+                json || (isCluster && skips(repository)) || repository.isEmpty()
+                        ? ExitCodes.OK
+                        : list(repository);
         for (int shard : shards) {
             if (!json) {
                 context.streams().out().line("shard " + shard);
@@ -81,7 +88,22 @@ public final class BackupsCommand implements Callable<Integer> {
                 exitCode = Math.max(exitCode, list(repository.shard(shard)));
             }
         }
+        for (String problem : ShardSurvey.problems(repository, shards)) {
+            context.streams().say("incomplete: " + problem);
+            if (verify) {
+                exitCode = ExitCodes.DAMAGE;
+            }
+        }
         return exitCode;
+    }
+
+    /** If the cluster still needs a skipped repository, its slots are reported as missing. */
+    private boolean skips(Backup backup) {
+        boolean lacksKey = ShardSurvey.lacksKey(backup);
+        if (lacksKey) {
+            context.streams().say("omitting " + backup.location() + ", which needs another key");
+        }
+        return lacksKey;
     }
 
     private int list(Backup backup) {

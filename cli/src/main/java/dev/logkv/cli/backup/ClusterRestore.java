@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The shards are backed up independently, so only the restored stores tell which belong
  * together. Shard 0 determines the cluster. A shard is omitted if it did not exist at that time, or
  * is left over from another cluster. If a split is backed up but its new shard is not, the old
- * shard's state from just before the split stands in for it.
+ * shard's state from just before the split stands in for it, if that is recent.
  */
 public final class ClusterRestore {
     /** An idle shard records the time every minute. */
@@ -43,6 +45,8 @@ public final class ClusterRestore {
      */
     private static final List<Integer> BEFORE_SPLIT_MILLIS = List.of(1, 100, 3_000, 30_000);
 
+    private static final String STAGING = "shards.tmp-restore";
+
     private record Part(Backup source, Backup.Restored restored, ShardState state) {}
 
     private final Backup repository;
@@ -52,6 +56,10 @@ public final class ClusterRestore {
     private final Consumer<String> news;
     private final NavigableMap<Integer, Part> parts = new TreeMap<>();
     private int attempts;
+    private boolean allowsStaleSlots;
+
+    /** The shards that another cluster has backed up last. */
+    private final List<Integer> foreign = new ArrayList<>();
 
     /** Why a shard that may have existed at that time cannot be restored. */
     private @Nullable String uncovered;
@@ -66,9 +74,23 @@ public final class ClusterRestore {
             Backup repository, Path target, @Nullable Instant time, Consumer<String> news) {
         this.repository = repository;
         this.target = target;
-        this.staging = target.resolve("shards.tmp-restore");
+        this.staging = target.resolve(STAGING);
         this.time = time;
         this.news = news;
+    }
+
+    /** Sets whether a split of any age may stand in for a shard without a backup. */
+    ClusterRestore allowingStaleSlots(boolean allows) {
+        allowsStaleSlots = allows;
+        return this;
+    }
+
+    /** Refuses a directory that would be served as empty because its restore was interrupted. */
+    public static void checkFinished(Path directory) {
+        if (Files.exists(directory.resolve(STAGING)) && NodeLayout.shards(directory).isEmpty()) {
+            throw CommandFailure.unusable(
+                    "the restore into " + directory + " was interrupted; run it again");
+        }
     }
 
     /**
@@ -77,7 +99,13 @@ public final class ClusterRestore {
      */
     public static List<Integer> shardsOf(Backup repository, @Nullable Instant time) {
         List<Integer> shards = repository.shards();
-        if (shards.isEmpty() || repository.isEmpty()) {
+        // The store that a cluster has replaced may have written later, or with a key that is gone.
+        boolean isReplaced =
+                shards.contains(0)
+                        && repository.shard(0).cluster().isPresent()
+                        && (time == null || ShardSurvey.lacksKey(repository))
+                        && lastUse(repository.shard(0), time).isAfter(Instant.MIN);
+        if (shards.isEmpty() || isReplaced || repository.isEmpty()) {
             return shards;
         }
         Instant own = lastUse(repository, time);
@@ -116,9 +144,12 @@ public final class ClusterRestore {
                 Part first = restore(repository.shard(0), time);
                 parts.put(0, first);
                 for (int shard : repository.shards()) {
-                    if (shard > 0 && !repository.shard(shard).isEmpty()) {
+                    if (shard > 0) {
                         add(shard, first.state.cluster());
                     }
+                }
+                for (int shard : foreign) {
+                    addEarlier(shard, first.state.cluster());
                 }
                 if (time == null) {
                     warnOfOldShards();
@@ -137,14 +168,21 @@ public final class ClusterRestore {
         }
     }
 
-    private void add(int shard, UUID cluster) {
+    private void add(int shard, UUID cluster) throws IOException {
         Backup source = repository.shard(shard);
+        if (ShardSurvey.lacksKey(source)) {
+            uncovered = "wrong key for " + source.location();
+            news.accept("omitting %s, which needs another key".formatted(source.location()));
+            return;
+        }
+        if (source.isEmpty()) {
+            return;
+        }
         try {
             Part part = restore(source, time);
             if (!part.state.cluster().equals(cluster)) {
-                news.accept(
-                        "omitting %s, which is not from the same cluster as shard 0"
-                                .formatted(source.location()));
+                foreign.add(shard);
+                delete(part.restored.store());
             } else if (part.state.number() == shard) { // its log starts with that of its parent
                 parts.put(shard, part);
             }
@@ -160,8 +198,41 @@ public final class ClusterRestore {
         }
     }
 
+    /** Takes a shard's last backup from shard 0's cluster, if slots are missing without it. */
+    private void addEarlier(int shard, UUID cluster) throws IOException {
+        Backup source = repository.shard(shard);
+        Set<Integer> lines = new HashSet<>();
+        List<Backup.Entry> backups =
+                firstMissingSlot() < ShardState.SLOTS ? source.list().backups() : List.of();
+        for (Backup.Entry backup : backups.reversed()) {
+            if (lines.add(backup.line()) && (time == null || !backup.time().isAfter(time))) {
+                Path store = nextStore();
+                var part =
+                        new Part(
+                                source,
+                                source.restore(store, backup.number()),
+                                ShardState.of(store));
+                if (part.state.cluster().equals(cluster) && part.state.number() == shard) {
+                    parts.put(shard, part);
+                    news.accept(
+                            "shard %s is restored as of %s; its later backups are not from the same cluster as shard 0"
+                                    .formatted(shard, backup.time()));
+                    return;
+                }
+                delete(store);
+            }
+        }
+        news.accept(
+                "omitting %s, which is not from the same cluster as shard 0"
+                        .formatted(source.location()));
+    }
+
+    private Path nextStore() {
+        return staging.resolve(Integer.toString(attempts++));
+    }
+
     private Part restore(Backup source, @Nullable Instant until) {
-        Path store = staging.resolve(Integer.toString(attempts++));
+        Path store = nextStore();
         Backup.Restored restored =
                 until == null ? source.restore(store) : source.restoreUntil(store, until);
         return new Part(source, restored, ShardState.of(store));
@@ -209,6 +280,11 @@ public final class ClusterRestore {
     }
 
     private @Nullable Part before(Part parent, Instant split) throws IOException {
+        if (!allowsStaleSlots && split.plus(AGE_MAX).isBefore(lastUse(parent.source, time))) {
+            throw CommandFailure.unusable(
+                    "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots'"
+                            .formatted(parent.state.endSlot(), split));
+        }
         for (int millis : BEFORE_SPLIT_MILLIS) {
             try {
                 Part earlier = restore(parent.source, split.minusMillis(millis));

@@ -102,6 +102,12 @@ public final class RestoreCommand implements Callable<Integer> {
                             + " number.")
     private @Nullable Integer line;
 
+    @Option(
+            names = "--allow-stale-slots",
+            description =
+                    "If a cluster's shard has no backup, restore its slots as of its split, however long ago.")
+    private boolean allowsStaleSlots;
+
     @Mixin private QuietArgument quiet;
 
     @Override
@@ -142,6 +148,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                                     target,
                                                     time,
                                                     warnings::add)
+                                            .allowingStaleSlots(allowsStaleSlots)
                                             .run());
             if (!quiet.isSet()) {
                 lines.forEach(context.streams().out()::line);

@@ -55,12 +55,19 @@ final class BackupArguments {
                     "If DIR has no store, first restore the newest backup of --backup, if there is one.")
     boolean restores;
 
+    @Option(
+            names = "--backup-adopt",
+            description =
+                    "Take the repository over although it has newer backups of another copy or cluster. Give it for one start only.")
+    private boolean adopts;
+
     private @Nullable Backup repository;
 
     /** Checks the options, and returns the repository, if one is given. */
     Optional<Backup> repository() {
         if (location == null
                 && (restores
+                        || adopts
                         || key.isSet()
                         || retention != null
                         || every != null
@@ -69,7 +76,7 @@ final class BackupArguments {
                     "--restore-if-empty and the --backup-* options need --backup");
         }
         if (location != null && repository == null) {
-            repository = key.open(location);
+            repository = adopts ? key.open(location).adopting() : key.open(location);
         }
         return Optional.ofNullable(repository);
     }

@@ -4,6 +4,7 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
+import dev.logkv.cli.backup.ClusterRestore;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
@@ -67,6 +68,7 @@ final class ServerRun {
             StartupRestore.run(
                     given.backup.repository().orElseThrow(), store.directory(), given.node);
         }
+        ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (isMember || given.node.foundsOrJoins()) {
             run.serveNode();

@@ -1,27 +1,36 @@
 package dev.logkv.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Backup;
+import dev.logkv.BackupCipher;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.NodeLayout;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which shards a restore takes from a cluster's continuous backups. */
 class ClusterRestoreTest {
     @TempDir Path root;
+    private UnaryOperator<Backup> keyed = backup -> backup;
 
     /** Backs up a store with a replica's record of its slots. */
     private void backUp(int cluster, int shard, int first, int last) {
-        Path store = root.resolve("store" + shard);
+        backUp(root.resolve("store" + shard), cluster, shard, first, last);
+    }
+
+    private void backUp(Path store, int cluster, int shard, int first, int last) {
         try (LogKV db = LogKV.open(store)) {
             db.bucket("cluster.state")
                     .put(
@@ -34,13 +43,12 @@ class ClusterRestoreTest {
                                     .array());
         }
         ContinuousBackup backup =
-                Backup.in(root.resolve("backups"))
+                keyed.apply(Backup.in(root.resolve("backups")))
                         .startAsLeader(
                                 store,
                                 ContinuousBackup.Policy.DEFAULT,
-                                new UUID(0, cluster),
-                                shard,
-                                1);
+                                new ContinuousBackup.Leader(
+                                        new UUID(0, cluster), shard, 1, first, last));
         backup.close();
         assertThat(backup.status().problem()).isEmpty();
     }
@@ -74,5 +82,86 @@ class ClusterRestoreTest {
 
         assertThat(ClusterRestore.shardsOf(backup, null)).containsExactly(0);
         assertThat(ClusterRestore.shardsOf(backup, standalone)).isEmpty();
+    }
+
+    @Test
+    void restore_afterASuccessorBackedUpOnlySomeShards_takesTheirEarlierBackups()
+            throws IOException {
+        backUp(1, 0, 0, 8_191);
+        backUp(1, 1, 8_192, 16_383);
+        Path first = root.resolve("backups/shards/0");
+        Files.move(first, root.resolve("old"));
+        backUp(2, 0, 0, 8_191);
+        backUp(root.resolve("successor"), 2, 1, 8_192, 16_383);
+        Files.move(first, root.resolve("new"));
+        Files.move(root.resolve("old"), first);
+
+        assertThat(restore("target").err()).contains("shard 1 is restored as of");
+        assertThat(ShardState.of(NodeLayout.store(root.resolve("target"), 1)).cluster())
+                .isEqualTo(new UUID(0, 1));
+    }
+
+    @Test
+    void recoveredCluster_continuesFromAReplicaThatNeverLed() {
+        backUp(1, 0, 0, 16_383);
+        backUp(root.resolve("survivor"), 2, 0, 0, 16_383);
+
+        assertThat(restore("target").exitCode()).isZero();
+    }
+
+    @Test
+    void missingOrMisplacedShard_failsVerification_andNoOldSplitStandsIn() throws IOException {
+        try (LogKV db = LogKV.open(root.resolve("store0"))) {
+            db.bucket("cluster.state").put("split".getBytes(StandardCharsets.UTF_8), new byte[9]);
+        }
+        Path backups = root.resolve("backups");
+        backUp(1, 0, 0, 8_191);
+        assertThat(Cli.run("backups", backups, "--verify").exitCode()).isEqualTo(3);
+        assertThat(restore("target").err()).contains("--allow-stale-slots");
+
+        backUp(1, 1, 8_192, 16_383);
+        assertThat(Cli.run("backups", backups, "--verify").exitCode()).isZero();
+        Files.move(backups.resolve("shards/1"), backups.resolve("shards/2"));
+        assertThat(Cli.run("backups", backups, "--verify").err())
+                .contains("has the backups of shard 1");
+    }
+
+    @Test
+    void abandonedRepositories_doNotNeedTheirOldKey() throws IOException {
+        Path backups = root.resolve("backups");
+        Path keys = Files.writeString(root.resolve("keys"), "1".repeat(64));
+        keyed = backup -> backup.encrypted(BackupCipher.ofKeyFile(keys));
+        LogKV.open(root.resolve("store0")).close();
+        keyed.apply(Backup.in(backups)).create(root.resolve("store0"));
+        backUp(1, 0, 0, 8_191);
+        backUp(1, 1, 8_192, 16_383);
+        Files.writeString(keys, "2".repeat(64) + "\n" + "1".repeat(64));
+        backUp(root.resolve("successor"), 2, 0, 0, 16_383);
+        keyed.apply(Backup.in(backups)).shard(0).prune(1);
+        Files.writeString(keys, "2".repeat(64));
+
+        assertThat(Cli.run("backups", backups, "--verify", "--backup-key-file", keys).exitCode())
+                .isZero();
+        assertThat(
+                        Cli.run(
+                                        "restore",
+                                        backups,
+                                        root.resolve("target"),
+                                        "--backup-key-file",
+                                        keys)
+                                .exitCode())
+                .isZero();
+    }
+
+    @Test
+    void interruptedRestore_isNotServed_andCanBeRepeated() throws IOException {
+        Path target =
+                Files.createDirectories(root.resolve("target/shards.tmp-restore")).getParent();
+        assertThatThrownBy(() -> ClusterRestore.checkFinished(target))
+                .hasMessageContaining("was interrupted");
+
+        backUp(1, 0, 0, 16_383);
+        assertThat(restore("target").exitCode()).isZero();
+        ClusterRestore.checkFinished(target);
     }
 }

@@ -33,11 +33,12 @@ final class Founding {
     static Identity found(
             NodeDirectory directory,
             NodeSettings node,
+            UUID cluster,
             String id,
             int shards,
             Map<String, String> settings)
             throws IOException {
-        var identity = new Identity(UUID.randomUUID(), id, node.address());
+        var identity = new Identity(cluster, id, node.address());
         create(
                 directory,
                 node,

@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,7 @@ public final class NodeOpener {
                                         Founding.found(
                                                 directory,
                                                 settings,
+                                                UUID.randomUUID(),
                                                 id,
                                                 shards,
                                                 FoundingStores.settingsOf(

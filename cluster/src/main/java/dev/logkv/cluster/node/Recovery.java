@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +109,14 @@ final class Recovery {
         for (int index = 0; index < old.replicas().size(); index++) {
             Files.deleteIfExists(directory.shard(old.shard(index)).root().resolve(ABANDONED));
         }
+        // The upper half of the id entitles the new cluster to continue the old one's backups.
+        var successor =
+                new UUID(
+                        old.cluster().getMostSignificantBits(),
+                        UUID.randomUUID().getLeastSignificantBits());
         Identity identity =
-                Founding.found(directory, node, id, old.replicas().size(), old.settings());
+                Founding.found(
+                        directory, node, successor, id, old.replicas().size(), old.settings());
         crashPoint.run();
         Files.delete(file(directory));
         warn(

@@ -45,6 +45,7 @@ final class StoreAdoption {
     private static final String LOCK = "LOCK";
     private static final String UNFINISHED = ".tmp";
     private static final String UNFINISHED_MARKER = "marker" + UNFINISHED;
+    private static final String UNFINISHED_RESTORE = "shards.tmp-restore";
 
     /** Segments, tables, manifests and loads, which are numbered, and holds. */
     private static final Pattern STORE_FILE =
@@ -229,6 +230,10 @@ final class StoreAdoption {
     }
 
     private void checkNotForeign() throws IOException {
+        if (Files.exists(directory.resolve(UNFINISHED_RESTORE)) && shardNames().isEmpty()) {
+            throw new IllegalStateException(
+                    "the restore into " + directory + " was interrupted; run it again");
+        }
         if (isMarked()) {
             return;
         }

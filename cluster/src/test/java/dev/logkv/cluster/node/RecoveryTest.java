@@ -153,6 +153,9 @@ class RecoveryTest {
 
     private void recover() {
         node.start(new NodeSettings.Recover(lost.cluster().toString()));
+        assertThat(node.peers().self().cluster().getMostSignificantBits())
+                .as("the half of the id by which backups admit it")
+                .isEqualTo(lost.cluster().getMostSignificantBits());
     }
 
     private void assertRecovered(String... values) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps its claim on the repository through failures. If it claimed again after an outage, it
  * would fence off the machine that has replaced it meanwhile. Once fenced off itself, it returns
- * only after the other writer has finished, and only if the newest backup is still of this store,
- * as after a manual backup or prune.
+ * only after the other writer has finished or fallen silent, and only if this store still owns the
+ * repository, as after a manual backup or prune.
  */
 public final class BackgroundBackup implements ContinuousBackup {
     private static final long CLOSE_MILLIS = 10_000;
@@ -51,6 +51,9 @@ public final class BackgroundBackup implements ContinuousBackup {
      */
     private static final int KEEP_MIN = 2;
 
+    /** A writer whose head is unchanged for this long, five heartbeats, counts as dead. */
+    private static final long SILENCE_MILLIS = 300_000;
+
     private final RepositoryPaths places;
     private final Scheduler scheduler;
     private final InstantSource clock;
@@ -71,6 +74,8 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     // Only for the backup's thread. Times are the scheduler's.
     private boolean isFenced;
+    private long foreignHead;
+    private long foreignHeadMillis;
     private boolean mustResume;
     private boolean isBackupOwed;
     private long dueMillis;
@@ -166,24 +171,19 @@ public final class BackgroundBackup implements ContinuousBackup {
     private BackupFollower begin() throws IOException {
         Repository repository = places.openLocked();
         try {
-            if (isFenced && repository.isClaimed()) {
-                throw new LogKVException.Locked(
-                        "another writer has taken over, so this one is fenced off", null);
-            }
             RepositoryListing contents = repository.contents();
+            Head.Claim claim;
             try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
-                if (isFenced
-                        && places.leader() == null
-                        && !contents.backups().isEmpty()
-                        && !contents.backups().getLast().isOf(state)) {
+                if (isFenced && !mayReturn(repository, state)) {
                     throw new LogKVException.Locked(
-                            "another store has taken over, so this one is fenced off", null);
+                            "another writer has taken over, so this one is fenced off", null);
                 }
                 new Admission(places, store, state, contents).checkSuccessor();
                 ShardLeader leader = places.leader();
-                if (leader != null) {
-                    leader.check(repository, state.storeId());
-                }
+                claim =
+                        leader == null
+                                ? Succession.continuous(places, state, repository)
+                                : leader.claim(repository, state, isFenced);
             }
             if (isAbandoned) {
                 throw new CancellationException();
@@ -191,7 +191,12 @@ public final class BackgroundBackup implements ContinuousBackup {
             isFenced = false;
             var begun =
                     new BackupFollower(
-                            places.adopting(), clock, store, repository, policy.logBytesMax());
+                            places.adopting(),
+                            clock,
+                            store,
+                            repository,
+                            claim,
+                            policy.logBytesMax());
             follower = begun;
             mustResume = true;
             backedUpSequence = -1;
@@ -201,6 +206,28 @@ public final class BackgroundBackup implements ContinuousBackup {
             Cleanup.after(failure, repository::close);
             throw failure;
         }
+    }
+
+    private boolean mayReturn(Repository repository, StoredState state) throws IOException {
+        if (!repository.hasHeads()) {
+            return true;
+        }
+        Head head = repository.head();
+        if (repository.headNumber() != foreignHead) {
+            foreignHead = repository.headNumber();
+            foreignHeadMillis = scheduler.millis();
+        }
+        boolean isFree =
+                head.isReleased()
+                        || repository.objects().isLocal()
+                        || scheduler.millis() - foreignHeadMillis >= SILENCE_MILLIS;
+        ShardLeader leader = places.leader();
+        if (leader != null) {
+            return isFree || !leader.owns(head); // between clusters, the claim decides
+        }
+        return isFree
+                && head.leaders().isEmpty()
+                && (head.owner() == null || Head.Owner.of(state).equals(head.owner()));
     }
 
     private boolean hasLongLog(StoredBackup latest) {
@@ -228,12 +255,12 @@ public final class BackgroundBackup implements ContinuousBackup {
                 current.backUp(false, isDue, listener);
                 backedUpSequence = current.latest().sequence();
                 backedUpLogBytes = logBytes(current.latest());
-                current.warnings.forEach(warning -> log(Level.WARNING, warning));
-                current.warnings.clear();
             }
             current.prune(KEEP_MIN, clock.millis() - policy.retention().toMillis(), listener);
             isBackupOwed = false;
         } finally {
+            current.warnings.forEach(warning -> log(Level.WARNING, warning));
+            current.warnings.clear();
             dueMillis =
                     isBackupOwed
                             ? scheduler.millis()

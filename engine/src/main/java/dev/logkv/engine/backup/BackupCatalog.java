@@ -3,7 +3,6 @@ package dev.logkv.engine.backup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records which backups a repository has. Each change is atomic for a backup, and durable when it
@@ -19,7 +18,7 @@ interface BackupCatalog {
     RepositoryListing read() throws IOException;
 
     /** Makes the caller the only writer. It must {@link #read} afterwards. */
-    void claim(Head.@Nullable Leader leader) throws IOException;
+    void claim(Head.Claim claim) throws IOException;
 
     /** Adds a backup, or replaces the log, time and feeds of the one with its number. */
     void put(StoredBackup backup) throws IOException;

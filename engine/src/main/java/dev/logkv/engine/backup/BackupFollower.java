@@ -70,6 +70,7 @@ final class BackupFollower implements AutoCloseable {
             InstantSource clock,
             Path store,
             Repository repository,
+            Head.Claim claim,
             long heldBytes)
             throws IOException {
         this.places = places;
@@ -79,7 +80,7 @@ final class BackupFollower implements AutoCloseable {
         this.hold = places.hold(store);
         this.heldBytes = heldBytes;
         hold.begin(heldBytes, clock.millis());
-        repository.claim(places.leader());
+        repository.claim(claim);
     }
 
     /** Returns null before the first commit. Any thread may call this. */
@@ -142,6 +143,9 @@ final class BackupFollower implements AutoCloseable {
      * @return false if that takes a new backup
      */
     boolean extend(boolean isLast) throws IOException {
+        if (places.leader() == null && repository.objects().isLocal()) {
+            Succession.checkNoCluster(places); // a cluster cannot claim a locked directory
+        }
         LogTail present = tail;
         if (present == null) {
             return false;
@@ -210,6 +214,15 @@ final class BackupFollower implements AutoCloseable {
     void prune(int keep, long sinceMillis, ProgressListener listener) throws IOException {
         closeTail();
         Sweep.prune(repository, keep, sinceMillis);
+        if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
+            var damaged = repository.contents().damaged();
+            warnings.add(
+                    "%s backups in %s cannot be read, and no space is reclaimed until they expire: %s"
+                            .formatted(
+                                    damaged.size(),
+                                    places.site().text(),
+                                    damaged.lastEntry().getValue().getMessage()));
+        }
         // Pruning may have removed the parts that connected it to deleted backups.
         tail =
                 LogTail.open(

@@ -20,7 +20,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -139,14 +138,13 @@ public final class BackupRepository {
     }
 
     /** Returns the repository of a shard, for {@link Backup#startAsLeader}. */
-    public BackupRepository asLeader(UUID cluster, int shard, long term) {
-        return with(
-                places.shard(shard).ledBy(new ShardLeader(places, new Head.Leader(cluster, term))));
+    public BackupRepository asLeader(ContinuousBackup.Leader leader) {
+        return with(places.shard(leader.shard()).ledBy(new ShardLeader(places, leader)));
     }
 
-    /** See {@link Backup#cluster}. */
-    public Optional<UUID> cluster() {
-        return call(LIST, ProgressListener.NONE, _ -> places.cluster());
+    /** See {@link Backup#leader}. */
+    public Optional<ContinuousBackup.Leader> leader() {
+        return call(LIST, ProgressListener.NONE, _ -> places.lastLeader());
     }
 
     private BackupRepository with(RepositoryPaths others) {
@@ -178,6 +176,19 @@ public final class BackupRepository {
                         return repository == null || repository.contents().isEmpty();
                     }
                 });
+    }
+
+    /** Checks that an {@linkplain #isEmpty empty} repository is new, and not out of reach. */
+    public void checkUnused() {
+        if (places.site() instanceof RepositorySite.Local(Path path)
+                && !call(LIST, ProgressListener.NONE, _ -> places.fileSystem().isDirectory(path))) {
+            throw new IllegalArgumentException(
+                    "the backup directory %s is missing or inaccessible. Mount it, or create it before the first start"
+                            .formatted(path));
+        }
+        if (shards().stream().anyMatch(number -> !shard(number).isEmpty())) {
+            throw new IllegalArgumentException(location() + " has the backups of a cluster");
+        }
     }
 
     /** Returns whether a directory has a store, other than an interrupted restore. */
@@ -274,7 +285,7 @@ public final class BackupRepository {
                 // A store that is refused must not fence off the right one.
                 Admission.of(places, store, repository.contents(), clock.millis());
             }
-            repository.claim(places.leader());
+            repository.claim(Succession.manual(places, store, repository, clock.millis()));
             return create(store, repository, began, warnings, listener);
         }
     }
@@ -352,7 +363,7 @@ public final class BackupRepository {
                 _ -> {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
-                        repository.claim(places.leader());
+                        repository.claim(found -> found);
                         Backup.Pruned pruned = Sweep.prune(repository, keep, Long.MAX_VALUE);
                         repository.deleteDiscarded(Progress.none());
                         return pruned;

@@ -22,10 +22,31 @@ record DirectoryStorage(Directory directory) implements BackupStorage {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
+        write(name, file -> file.write(0, MemorySegment.ofArray(content)));
+    }
+
+    /** Replaces a file of any size with the first bytes of a source. */
+    void copy(String name, ByteSource source, long bytes) throws IOException {
+        write(
+                name,
+                file -> {
+                    for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
+                        file.write(
+                                at,
+                                MemorySegment.ofArray(source.read(at, Chunk.bytesAt(at, bytes))));
+                    }
+                });
+    }
+
+    private interface Content {
+        void writeTo(StoreFile file) throws IOException;
+    }
+
+    private void write(String name, Content content) throws IOException {
         String unfinished = RepositoryFiles.unfinishedName(name);
         try {
             try (StoreFile file = directory.create(unfinished)) {
-                file.write(0, MemorySegment.ofArray(content));
+                content.writeTo(file);
                 file.fsync();
             }
             directory.rename(unfinished, name);

@@ -4,7 +4,6 @@ import dev.logkv.LogKVException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog of an unencrypted directory: one file per backup, which is replaced under the
@@ -45,7 +44,7 @@ record FileCatalog(ObjectStore store) implements BackupCatalog {
     }
 
     @Override
-    public void claim(Head.@Nullable Leader leader) {
+    public void claim(Head.Claim claim) {
         if (!store.isLocal()) {
             throw new IllegalArgumentException(
                     store.storage().location()

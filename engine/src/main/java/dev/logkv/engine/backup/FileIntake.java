@@ -94,6 +94,16 @@ final class FileIntake implements AutoCloseable {
                 return;
             }
         }
+        for (StoredFile candidate : candidates) {
+            if (candidate.chunks().isEmpty() && candidate.bytes() == bytes) {
+                verify(file, check);
+                if (UnchunkedRepair.file(objects, candidate, ByteSource.of(file)) > 0) {
+                    newBytes += bytes;
+                    taken.put(file.name(), candidate);
+                    return;
+                }
+            }
+        }
         long generation = repository.generation();
         CRC32C checksum = new CRC32C();
         List<Chunk> chunks = new ArrayList<>();

@@ -39,6 +39,7 @@ final class FollowSchedule {
                             clock,
                             store,
                             repository,
+                            Succession.manual(places, store, repository, clock.millis()),
                             Math.max(places.hold(store).bytes(), Hold.BYTES_MAX));
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);

@@ -1,9 +1,13 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.NumberedName;
+import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.version.StoreIds;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -11,6 +15,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -24,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isReleased whether its writer has finished
  * @param generation see {@link BackupCatalog#generation}
+ * @param owner the store that is backed up continuously, even if it has no backup yet; null if
+ *     none, and for a shard
  * @param leaders the last leader of each cluster that has written, oldest first
  * @param backups the chunk with the metadata of each backup, by number
  * @param growth the {@linkplain BackupFormat#growthBytes current log} of the newest backup; empty
@@ -33,25 +40,43 @@ import org.jspecify.annotations.Nullable;
 record Head(
         boolean isReleased,
         long generation,
+        @Nullable Owner owner,
         List<Leader> leaders,
         SortedMap<Long, Chunk> backups,
         byte[] growth) {
 
     static final Head EMPTY =
-            new Head(true, 0, List.of(), Collections.emptySortedMap(), new byte[0]);
+            new Head(true, 0, null, List.of(), Collections.emptySortedMap(), new byte[0]);
 
     // On disk: never change.
     static final String PREFIX = "head-";
     private static final int HEADER_BYTES = 48;
     private static final int BODY_CHECKSUM = 40;
     private static final int FIXED_BYTES = 20;
-    private static final int LEADER_BYTES = 24;
+    private static final int LEADER_BYTES = 36;
+    private static final int OWNER_BYTES = 32;
+    private static final int RELEASED = 1;
+    private static final int OWNED = 2;
 
     private static final short VERSION = 1;
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{12}");
 
-    /** See {@link dev.logkv.Backup#startAsLeader}. */
-    record Leader(UUID cluster, long term) {}
+    /** Identifies a store among its restored and repaired copies. */
+    record Owner(UUID storeId, UUID branch) {
+        static Owner of(StoredState state) {
+            return new Owner(state.storeId(), state.branch());
+        }
+
+        long restoredMillis() {
+            return StoreIds.restoredMillis(branch).orElse(0);
+        }
+    }
+
+    /** Decides on a takeover, for exactly the head that it would replace. */
+    interface Claim {
+        /** Returns the head with its new owner or leader, or throws to refuse the takeover. */
+        Head apply(Head found) throws IOException;
+    }
 
     static String name(long number) {
         return PREFIX + NumberedName.of(number, "");
@@ -71,35 +96,40 @@ record Head(
                 && MemorySegment.ofArray(stored).get(Layouts.U64, 0) == Envelope.MAGIC;
     }
 
-    /** Returns whether a later leader, or a later cluster, has written. */
-    boolean supersedes(Leader leader) {
-        return leaders.stream()
-                .anyMatch(
-                        known ->
-                                known.cluster.equals(leader.cluster)
-                                        && (known.term > leader.term
-                                                || !known.equals(leaders.getLast())));
+    /** Returns the leader that has written last. */
+    Optional<Leader> leader() {
+        return leaders.reversed().stream().findFirst();
     }
 
-    Head claimedBy(@Nullable Leader leader) {
+    Optional<UUID> cluster() {
+        return leader().map(Leader::cluster);
+    }
+
+    Head ledBy(Leader leader) {
         List<Leader> all = new ArrayList<>(leaders);
-        if (leader != null) {
-            all.removeIf(known -> known.cluster.equals(leader.cluster));
-            all.add(leader);
-        }
-        return new Head(false, generation, all, backups, growth);
+        all.removeIf(known -> known.cluster().equals(leader.cluster()));
+        all.add(leader);
+        return new Head(isReleased, generation, null, all, backups, growth);
+    }
+
+    Head ownedBy(Owner store) {
+        return new Head(isReleased, generation, store, leaders, backups, growth);
+    }
+
+    Head claimed() {
+        return new Head(false, generation, owner, leaders, backups, growth);
     }
 
     Head released() {
-        return new Head(true, generation, leaders, backups, growth);
+        return new Head(true, generation, owner, leaders, backups, growth);
     }
 
     Head inNextGeneration() {
-        return new Head(isReleased, generation + 1, leaders, backups, growth);
+        return new Head(isReleased, generation + 1, owner, leaders, backups, growth);
     }
 
     Head with(SortedMap<Long, Chunk> others, byte[] log) {
-        return new Head(isReleased, generation, leaders, others, log);
+        return new Head(isReleased, generation, owner, leaders, others, log);
     }
 
     /**
@@ -112,15 +142,23 @@ record Head(
                 new byte
                         [HEADER_BYTES
                                 + FIXED_BYTES
+                                + (owner == null ? 0 : OWNER_BYTES)
                                 + leaders.size() * LEADER_BYTES
                                 + backups.size() * (Long.BYTES + Chunk.ENTRY_BYTES)
                                 + growth.length];
         ByteBuffer out = body(bytes);
-        out.putInt(isReleased ? 1 : 0).putLong(generation).putInt(leaders.size());
+        out.putInt((isReleased ? RELEASED : 0) | (owner == null ? 0 : OWNED)).putLong(generation);
+        if (owner != null) {
+            putId(out, owner.storeId);
+            putId(out, owner.branch);
+        }
+        out.putInt(leaders.size());
         for (Leader leader : leaders) {
-            out.putLong(leader.cluster.getMostSignificantBits())
-                    .putLong(leader.cluster.getLeastSignificantBits())
-                    .putLong(leader.term);
+            putId(out, leader.cluster());
+            out.putInt(leader.shard())
+                    .putLong(leader.term())
+                    .putInt(leader.firstSlot())
+                    .putInt(leader.lastSlot());
         }
         out.putInt(backups.size());
         backups.forEach((backup, chunk) -> chunk.write(out.putLong(backup)));
@@ -159,11 +197,13 @@ record Head(
     }
 
     private static Head read(ByteBuffer in) {
-        boolean isReleased = in.getInt() != 0;
+        int flags = in.getInt();
+        boolean isReleased = (flags & RELEASED) != 0;
         long generation = in.getLong();
+        Owner owner = (flags & OWNED) == 0 ? null : new Owner(getId(in), getId(in));
         List<Leader> leaders = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--) {
-            leaders.add(new Leader(new UUID(in.getLong(), in.getLong()), in.getLong()));
+            leaders.add(new Leader(getId(in), in.getInt(), in.getLong(), in.getInt(), in.getInt()));
         }
         SortedMap<Long, Chunk> backups = new TreeMap<>();
         for (int left = in.getInt(); left > 0; left--) {
@@ -171,7 +211,15 @@ record Head(
         }
         byte[] growth = new byte[in.remaining()];
         in.get(growth);
-        return new Head(isReleased, generation, leaders, backups, growth);
+        return new Head(isReleased, generation, owner, leaders, backups, growth);
+    }
+
+    private static void putId(ByteBuffer out, UUID id) {
+        out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+    }
+
+    private static UUID getId(ByteBuffer in) {
+        return new UUID(in.getLong(), in.getLong());
     }
 
     private static ByteBuffer body(byte[] bytes) {

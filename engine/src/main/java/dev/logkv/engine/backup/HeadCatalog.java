@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,14 +34,13 @@ final class HeadCatalog implements BackupCatalog {
         this.chain = new HeadChain(store, writer);
     }
 
-    /** Returns whether a writer has claimed the repository and not finished. */
-    boolean isClaimed() throws IOException {
-        return !chain.load().isReleased();
+    /** See {@link HeadChain#load}. */
+    Head load() throws IOException {
+        return chain.load();
     }
 
-    /** Returns the cluster that has written last. */
-    Optional<UUID> cluster() throws IOException {
-        return chain.load().leaders().reversed().stream().map(Head.Leader::cluster).findFirst();
+    long headNumber() {
+        return chain.number();
     }
 
     @Override
@@ -126,8 +124,8 @@ final class HeadCatalog implements BackupCatalog {
     }
 
     @Override
-    public void claim(Head.@Nullable Leader leader) throws IOException {
-        chain.claim(leader);
+    public void claim(Head.Claim claim) throws IOException {
+        chain.claim(claim);
         isWriter = true;
     }
 

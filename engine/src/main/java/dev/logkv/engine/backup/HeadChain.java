@@ -61,6 +61,11 @@ final class HeadChain {
         return current.head;
     }
 
+    /** Returns the number of that head. */
+    long number() {
+        return current.number;
+    }
+
     /** Returns whether the last commit is known to have succeeded. */
     boolean isSettled() {
         return pending == null && !isFenced;
@@ -108,13 +113,9 @@ final class HeadChain {
     }
 
     /** Takes the register over, which fences off its writer. */
-    void claim(Head.@Nullable Leader leader) throws IOException {
+    void claim(Head.Claim claim) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            Head found = load();
-            if (leader != null && found.supersedes(leader)) {
-                throw fenced();
-            }
-            Link next = link(found.claimedBy(leader));
+            Link next = link(claim.apply(load()).claimed());
             if (create(next)) {
                 boolean isOverwritten = storage.putIfAbsent(next.name(), next.stored);
                 if (isNewest(next)) {

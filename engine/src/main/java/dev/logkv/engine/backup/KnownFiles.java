@@ -1,11 +1,14 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.engine.codec.NumberedName;
 import dev.logkv.engine.log.SegmentFiles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * The files that a writer may share, by their names in the store. A name has several if stores have
@@ -13,6 +16,9 @@ import java.util.Map;
  */
 final class KnownFiles {
     private final Map<String, List<StoredFile>> files = new HashMap<>();
+
+    /** The longest prefix of each log file without chunks, even if chunks have superseded it. */
+    private final NavigableMap<String, StoredFile> unchunkedLogs = new TreeMap<>();
 
     KnownFiles(List<StoredBackup> backups) {
         backups.stream().flatMap(StoredBackup::references).distinct().forEach(this::add);
@@ -27,6 +33,9 @@ final class KnownFiles {
                 files.computeIfAbsent(
                         RepositoryFiles.storeName(file.name()), _ -> new ArrayList<>());
         if (RepositoryFiles.isLog(file.name())) {
+            if (file.chunks().isEmpty()) {
+                unchunkedLogs.merge(file.name(), file, (a, b) -> a.bytes() >= b.bytes() ? a : b);
+            }
             others.removeIf(
                     other -> other.name().equals(file.name()) && other.bytes() <= file.bytes());
             if (others.stream().anyMatch(other -> other.name().equals(file.name()))) {
@@ -41,6 +50,12 @@ final class KnownFiles {
         return files.getOrDefault(storeName, List.of()).stream()
                 .sorted(Comparator.comparingLong(StoredFile::bytes).reversed())
                 .toList();
+    }
+
+    /** Returns the variants of a log segment from format version 1 or 2. */
+    List<StoredFile> unchunkedLogs(long number) {
+        String prefix = NumberedName.of(number, "-");
+        return List.copyOf(unchunkedLogs.subMap(prefix, prefix + Character.MAX_VALUE).values());
     }
 
     /** Returns the name for a new variant of a log segment. */

@@ -47,6 +47,7 @@ final class LogChunks {
         Prefix prefix = last;
         last = null;
         if (prefix == null || !prefix.header.equals(header) || prefix.file.bytes() > bytes) {
+            newBytes.addAndGet(UnchunkedRepair.log(repository, segment, header, bytes));
             prefix = find(segment, header, bytes);
         }
         StoredFile taken =

@@ -5,7 +5,6 @@ import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -87,19 +86,23 @@ final class Repository implements AutoCloseable {
         return catalog.generation();
     }
 
-    /** Returns whether a writer to an object store has begun and not finished. */
-    boolean isClaimed() throws IOException {
-        return !objects.isLocal() && catalog instanceof HeadCatalog heads && heads.isClaimed();
+    /** Reads the newest head, which is empty if there is none. Not for a writer. */
+    Head head() throws IOException {
+        return catalog instanceof HeadCatalog heads ? heads.load() : Head.EMPTY;
     }
 
-    /** Returns the cluster that has written last. Not for a writer. */
-    Optional<UUID> cluster() throws IOException {
-        return catalog instanceof HeadCatalog heads ? heads.cluster() : Optional.empty();
+    /** Returns the number of the head that was last read; 0 for none. */
+    long headNumber() {
+        return catalog instanceof HeadCatalog heads ? heads.headNumber() : 0;
+    }
+
+    boolean hasHeads() {
+        return catalog instanceof HeadCatalog;
     }
 
     /** Becomes the writer, and lists the objects. */
-    void claim(@Nullable ShardLeader leader) throws IOException {
-        catalog.claim(leader == null ? null : leader.identity());
+    void claim(Head.Claim claim) throws IOException {
+        catalog.claim(claim);
         contents = null;
         known = null;
         objects.refresh(Progress.none());
@@ -184,8 +187,15 @@ final class Repository implements AutoCloseable {
     public void close() throws IOException {
         try {
             catalog.release();
-        } catch (IOException | LogKVException.Locked unreleased) {
-            // All backups are committed, and the next writer takes over as after a crash.
+        } catch (LogKVException.Locked replaced) {
+            // All backups are committed, and there is nothing left to release.
+        } catch (IOException e) {
+            if (!objects.isLocal()) { // a directory is released by its lock
+                throw new IOException(
+                        "the backups are committed, but the repository was not released, which can pause a continuous backup for minutes: "
+                                + e.getMessage(),
+                        e);
+            }
         } finally {
             if (objects.storage() instanceof DirectoryStorage(Directory directory)) {
                 directory.close();

@@ -2,6 +2,7 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.Cleanup;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,13 +62,13 @@ record RepositoryPaths(
         }
     }
 
-    /** See {@link dev.logkv.Backup#cluster}. */
-    Optional<UUID> cluster() throws IOException {
+    /** See {@link dev.logkv.Backup#leader}. */
+    Optional<ContinuousBackup.Leader> lastLeader() throws IOException {
         try (Repository repository =
                 site instanceof RepositorySite.Remote(BackupStorage storage)
                         ? on(storage)
                         : openIfPresent(false)) {
-            return repository == null ? Optional.empty() : repository.cluster();
+            return repository == null ? Optional.empty() : repository.head().leader();
         }
     }
 

@@ -95,7 +95,8 @@ final class Sweep {
 
     /**
      * A corrupt backup does not count toward {@code keep}, and expires only once it is older than
-     * the kept ones.
+     * the kept ones. It may only lack its key, and its time is unknown, so it expires by age only
+     * once a later one has.
      */
     private static List<Long> expired(RepositoryListing contents, int keep, long sinceMillis) {
         Set<Long> expired = new TreeSet<>();
@@ -109,7 +110,13 @@ final class Sweep {
                     .map(StoredBackup::number)
                     .filter(number -> number < oldest)
                     .forEach(expired::add);
-            expired.addAll(contents.damaged().headMap(oldest).keySet());
+            long outdated =
+                    series.backups().stream()
+                            .filter(backup -> backup.knownMillis() < sinceMillis)
+                            .mapToLong(StoredBackup::number)
+                            .max()
+                            .orElse(0);
+            expired.addAll(contents.damaged().headMap(Math.min(oldest, outdated)).keySet());
         }
         return List.copyOf(expired);
     }

@@ -6,12 +6,15 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -125,14 +128,22 @@ public final class DiskFileSystem implements FileSystem {
 
     @Override
     public List<String> subdirectories(Path path) throws IOException {
-        if (!isDirectory(path)) {
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(path)) {
+            for (Path entry : entries.toList()) {
+                // Unlike Files.isDirectory, this does not take an I/O error for absence.
+                try {
+                    if (Files.readAttributes(entry, BasicFileAttributes.class).isDirectory()) {
+                        names.add(String.valueOf(entry.getFileName()));
+                    }
+                } catch (NoSuchFileException deleted) {
+                    // It was deleted after the listing, or is a dangling link.
+                }
+            }
+        } catch (NoSuchFileException | NotDirectoryException absent) {
             return List.of();
         }
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries.filter(Files::isDirectory)
-                    .map(entry -> String.valueOf(entry.getFileName()))
-                    .toList();
-        }
+        return names;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Backups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backups.class.getName());
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final SlotRange ALL_SLOTS = new SlotRange(0, Topology.SLOTS - 1);
 
     /** The usual lag is a few seconds. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
@@ -57,7 +59,7 @@ public final class Backups implements AutoCloseable {
             List<String> warnings) {}
 
     /** What a backup is for; it is restarted if any of this changes. */
-    private record Duty(LogKV store, int shard, long term) {}
+    private record Duty(LogKV store, int shard, long term, SlotRange slots) {}
 
     private final @Nullable Target target;
     private final Stores stores;
@@ -101,7 +103,9 @@ public final class Backups implements AutoCloseable {
         if (store == null) {
             thread.start();
         } else {
-            add(new Duty(store, 0, 0), target.repository.start(directory(store), target.policy));
+            add(
+                    new Duty(store, 0, 0, ALL_SLOTS),
+                    target.repository.start(directory(store), target.policy));
         }
     }
 
@@ -212,7 +216,12 @@ public final class Backups implements AutoCloseable {
                             .findAny()
                             .map(Topology.Shard::leader)
                             .orElse(null);
-            var duty = new Duty(replica.store(), replica.shard(), replica.appliedTerm());
+            var duty =
+                    new Duty(
+                            replica.store(),
+                            replica.shard(),
+                            replica.appliedTerm(),
+                            Objects.requireNonNullElse(replica.slots(), ALL_SLOTS));
             boolean leads = topology.self().equals(leader);
             boolean isBusy =
                     stopping.containsKey(duty.shard)
@@ -227,9 +236,12 @@ public final class Backups implements AutoCloseable {
                             to.repository.startAsLeader(
                                     directory(duty.store),
                                     to.policy,
-                                    topology.clusterId(),
-                                    duty.shard,
-                                    duty.term));
+                                    new ContinuousBackup.Leader(
+                                            topology.clusterId(),
+                                            duty.shard,
+                                            duty.term,
+                                            duty.slots.first(),
+                                            duty.slots.last())));
                 } else if (leader != null && !isBusy && !withoutHold.contains(replica)) {
                     to.repository.shard(duty.shard).keepLog(directory(duty.store), 0);
                     withoutHold.add(replica);

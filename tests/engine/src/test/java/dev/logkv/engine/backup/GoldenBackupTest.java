@@ -3,6 +3,7 @@ package dev.logkv.engine.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.SegmentId;
@@ -126,7 +127,8 @@ class GoldenBackupTest {
         return new Head(
                         true,
                         7,
-                        List.of(new Head.Leader(new UUID(5, 6), 9)),
+                        new Head.Owner(new UUID(10, 11), new UUID(12, 13)),
+                        List.of(new ContinuousBackup.Leader(new UUID(5, 6), 2, 9, 100, 200)),
                         new TreeMap<>(Map.of(5L, new Chunk(0, 900, new UUID(7, 8), 6))),
                         BackupFormat.growthBytes(sample(3)))
                 .toBytes(12, new UUID(1, 2));

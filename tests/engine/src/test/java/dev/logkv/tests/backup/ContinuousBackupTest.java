@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -246,23 +247,126 @@ class ContinuousBackupTest {
         for (int term = 1; term <= 4; term++) {
             Path replica = term % 2 == 0 ? COPY : STORE;
             BackgroundBackup backup =
-                    writer.asLeader(new UUID(0, term / 4), 0, term)
+                    writer.asLeader(leader(new UUID(0, term / 4), 0, term))
                             .unstarted(replica, Policy.DEFAULT);
             run(backup, 1);
             points.put(site.put(replica, "term " + term), "term " + term);
             backup.finish();
             BackgroundBackup stale =
-                    writer.asLeader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99)
+                    writer.asLeader(leader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99))
                             .unstarted(STORE, Policy.DEFAULT);
             stale.finish();
             assertThat(stale.status().problem().orElseThrow()).contains("fenced off");
         }
         points.forEach((millis, text) -> assertThat(site.textAt(shard, millis)).isEqualTo(text));
         BackgroundBackup foreign =
-                writer.asLeader(new UUID(7, 7), 1, 1).unstarted(STORE, Policy.DEFAULT);
+                writer.asLeader(leader(new UUID(7, 7), 1, 1)).unstarted(STORE, Policy.DEFAULT);
         foreign.finish();
         assertThat(foreign.status().problem().orElseThrow()).contains("another cluster");
         assertThat(reader.shards()).containsExactly(0);
+    }
+
+    private static Leader leader(UUID cluster, int shard, long term) {
+        return new Leader(cluster, shard, term, 0, 16_383);
+    }
+
+    /** Runs one round, and returns its problem, or "" for none. */
+    private static String once(BackupRepository repository, Path store) {
+        BackgroundBackup backup = repository.unstarted(store, Policy.DEFAULT);
+        backup.finish();
+        return backup.status().problem().orElse("");
+    }
+
+    private static String lead(BackupRepository repository, int cluster, int shard, Path store) {
+        return once(repository.asLeader(leader(new UUID(cluster, 0), shard, 1)), store);
+    }
+
+    @Test
+    void standaloneStore_isRefusedBesideACluster() {
+        site.put(STORE, "text");
+        assertThat(lead(writer, 1, 0, STORE)).isEmpty();
+
+        assertThat(once(writer, STORE)).contains("of a cluster");
+        assertThatThrownBy(() -> writer.create(STORE, NONE)).hasMessageContaining("of a cluster");
+        assertThatThrownBy(reader::checkUnused).hasMessageContaining("of a cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void standaloneServer_isFencedOffByTheClusterRestoredFromIt(boolean isDirectory) {
+        BackupRepository repository = isDirectory ? site.backups : writer;
+        site.put(STORE, "old");
+        BackgroundBackup old = repository.unstarted(STORE, Policy.DEFAULT);
+        run(old, 1);
+        repository.restore(COPY, new RestorePoint.Newest(), NONE);
+        assertThat(lead(repository, 1, 0, COPY)).isEmpty();
+        site.put(STORE, "stale");
+        run(old, 3);
+        old.finish();
+
+        assertThat(old.status().problem()).isPresent();
+        assertThat(site.newestText(repository)).isEqualTo("old");
+    }
+
+    @Test
+    void oldMachine_cannotFenceOffAReplacementThatHasNoBackupYet() {
+        site.put(STORE, "old");
+        once(writer, STORE);
+        reader.restore(COPY, new RestorePoint.Newest(), NONE);
+        site.put(COPY, "new");
+        String head = bucket.objects.lastKey();
+        faults = () -> bucket.objects.containsKey(head) ? Fault.NONE : Fault.THROTTLED;
+        BackgroundBackup replacement = writer.unstarted(COPY, Policy.DEFAULT);
+        run(replacement, 1);
+
+        assertThat(once(reader, STORE)).contains("has taken over");
+        assertThatThrownBy(() -> reader.create(STORE, NONE)).hasMessageContaining("has taken over");
+        faults = () -> Fault.NONE;
+        replacement.finish();
+        assertThat(site.newestText(reader)).isEqualTo("new");
+        assertThat(once(reader.adopting(), STORE)).isEmpty();
+        assertThat(site.newestText(reader)).isEqualTo("old");
+    }
+
+    @Test
+    void outdatedOrReplacedCluster_takesOverOnlyByAdoption() {
+        site.put(STORE, "early");
+        lead(writer, 1, 0, STORE);
+        lead(writer, 1, 1, STORE);
+        reader.shard(0).restore(COPY, new RestorePoint.Newest(), NONE);
+        site.clock.advance(60_000);
+        site.put(STORE, "production");
+        lead(writer, 1, 0, STORE);
+
+        assertThat(lead(writer, 2, 0, COPY)).contains("--backup-adopt");
+        assertThat(lead(writer, 2, 1, COPY)).contains("waiting for shard 0");
+        assertThat(lead(writer.adopting(), 2, 0, COPY)).isEmpty();
+        assertThat(lead(writer, 2, 1, COPY)).isEmpty();
+        assertThat(lead(writer, 1, 0, STORE)).contains("--backup-adopt");
+        assertThat(lead(writer.adopting(), 1, 0, STORE)).isEmpty();
+        assertThat(lead(writer, 1, 1, STORE)).isEmpty();
+        assertThat(site.newestText(reader.shard(1))).isEqualTo("production");
+    }
+
+    @Test
+    void manualBackup_thatCannotRelease_saysSo_andIsOutwaited() {
+        site.put(STORE, "one");
+        BackgroundBackup backup = reader.unstarted(STORE, Policy.DEFAULT);
+        run(backup, 1);
+        faults =
+                () ->
+                        reader.list().backups().size() > 1
+                                        && bucket.objects.tailMap("head").size() == 1
+                                ? Fault.THROTTLED
+                                : Fault.NONE;
+        assertThatThrownBy(() -> writer.create(STORE, NONE)).hasMessageContaining("not released");
+        site.put(STORE, "two");
+        run(backup, 3);
+        assertThat(backup.status().problem()).isPresent();
+        run(backup, 12);
+        backup.finish();
+
+        assertThat(site.newestText(reader)).isEqualTo("two");
     }
 
     @Test

@@ -5,15 +5,18 @@ import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.tests.corruption.DamagedStore;
+import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +134,24 @@ class EncryptedBackupTest {
                             .isEqualTo(SECRET);
                 }
                 bucket.objects.putAll(intact);
+            }
+        }
+    }
+
+    @Test
+    void retention_keepsBackupsWhoseKeyIsMissing_untilTheyAreTooOld() {
+        remote.encrypted(keys(1)).create(STORE, NONE);
+        BackupRepository both = remote.encrypted(keys(2, 1));
+        both.create(STORE, NONE);
+        try (var _ = new QuietLog()) {
+            for (int days : List.of(1, 8)) {
+                site.clock.advance(Duration.ofDays(days).toMillis());
+                var backup =
+                        remote.encrypted(keys(2)).unstarted(STORE, ContinuousBackup.Policy.DEFAULT);
+                backup.round();
+                backup.finish();
+
+                assertThat(both.verify(NONE).sound().contains(1L)).isEqualTo(days == 1);
             }
         }
     }
