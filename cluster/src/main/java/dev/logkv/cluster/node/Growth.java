@@ -153,7 +153,15 @@ final class Growth {
                         + ": the slots "
                         + slots.upperHalf()
                         + " become shard "
-                        + placement.replicas().size());
+                        + placement.replicas().size()
+                        + skewWarning(placement, slots));
+    }
+
+    private static String skewWarning(Placement placement, SlotRange largest) {
+        return IntStream.range(0, placement.replicas().size())
+                        .anyMatch(shard -> placement.slots(shard).count() > 3 * largest.count())
+                ? "; warning: few slots have much of the data, and no split divides a key, hash tag or bucket"
+                : "";
     }
 
     /** A file that the halves share is deleted only when both have rewritten their part of it. */
