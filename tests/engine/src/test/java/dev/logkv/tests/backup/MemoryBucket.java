@@ -41,7 +41,9 @@ public final class MemoryBucket {
     }
 
     public void deliverLate() {
-        late.reversed().forEach(Supplier::get);
+        for (Supplier<?> request : late.reversed()) {
+            var _ = request.get();
+        }
         late.clear();
     }
 
