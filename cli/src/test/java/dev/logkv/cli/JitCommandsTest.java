@@ -20,6 +20,15 @@ class JitCommandsTest {
         assertThat(commands).isNotEmpty();
         for (String command : commands) {
             String[] words = command.split(" |::", -1);
+            if (words[1].endsWith(".*")) {
+                assertThat(
+                                getClass()
+                                        .getResource(
+                                                "/" + words[1].replace(".*", "").replace('.', '/')))
+                        .as(command)
+                        .isNotNull();
+                continue;
+            }
             Class<?> type = Class.forName(words[1], false, getClass().getClassLoader());
             assertThat(type.getDeclaredMethods())
                     .as(command)
