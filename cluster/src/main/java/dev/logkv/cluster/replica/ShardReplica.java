@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ public final class ShardReplica implements Replica {
 
     /** A bounded store reports its headroom only below this part of its bound. */
     private static final int LOW_HEADROOM_PART = 32;
+
+    /** A proposal can wait for a hung disk, and in a shared pool would hold up other shards'. */
+    private static final Executor OWN_THREAD = Thread::startVirtualThread;
 
     private final ShardId shard;
     private final ReplicaStore store;
@@ -191,9 +195,8 @@ public final class ShardReplica implements Replica {
                                 isConfirmed
                                         ? done
                                         : done.<@Nullable Void>thenComposeAsync(
-                                                _ ->
-                                                        machine.propose(
-                                                                group, begun, round.encode())));
+                                                _ -> machine.propose(group, begun, round.encode()),
+                                                OWN_THREAD));
     }
 
     private CompletableFuture<@Nullable Void> proposeFragments(
@@ -209,7 +212,7 @@ public final class ShardReplica implements Replica {
         return fragment.isLast()
                 ? outcome
                 : outcome.<@Nullable Void>thenComposeAsync(
-                        _ -> proposeFragments(machine.nextBasis(), round, number + 1));
+                        _ -> proposeFragments(machine.nextBasis(), round, number + 1), OWN_THREAD);
     }
 
     private boolean isUpgraded() {

@@ -5,6 +5,7 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -93,10 +94,19 @@ final class Watchdog {
                 .orElse(0);
     }
 
+    /**
+     * Such a leader may wait for no entry: reads need none, and its writes may be stuck earlier.
+     */
+    private boolean leadsOnASlowDisk() {
+        return replica.group().isElected()
+                && view.fsyncs().millis() >= Topology.Member.SLOW_FSYNC_MILLIS
+                && quorumFsyncMillis() < Topology.Member.SLOW_FSYNC_MILLIS;
+    }
+
     private void stepDownIfStuck(long limitMillis) {
         long applied = replica.replicaStore().applied().index();
         if (applied != appliedIndex
-                || !replica.isWaitingLeader()
+                || !(replica.isWaitingLeader() || leadsOnASlowDisk())
                 || replica.group().hasOneVoter()) {
             appliedIndex = applied;
             progressNanos = clock.nanos();

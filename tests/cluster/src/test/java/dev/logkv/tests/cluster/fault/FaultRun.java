@@ -73,7 +73,7 @@ final class FaultRun implements AutoCloseable {
                     run.assertSurvives(faults);
                 }
             } finally {
-                cluster.keepLogs("seed-" + seed);
+                cluster.keepLogs("seed-" + seed + "-" + faults.getFirst());
             }
         }
     }
