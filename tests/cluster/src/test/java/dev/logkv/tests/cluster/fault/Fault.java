@@ -38,6 +38,7 @@ enum Fault {
     REPAIR(MembershipFaults::repair),
     MOVE_LEADER(MembershipFaults::moveLeader),
     REBALANCE(MembershipFaults::rebalance),
+    HUNG_READING_LEADER(FsyncFaults::hangReadingLeader),
     SPLIT(SplitFaults::interrupted),
     SPLIT_EARLY_CRASH(stage -> SplitFaults.crashing(stage, 0)),
     SPLIT_LATE_CRASH(stage -> SplitFaults.crashing(stage, 21));

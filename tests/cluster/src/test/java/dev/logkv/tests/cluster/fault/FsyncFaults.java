@@ -17,6 +17,18 @@ final class FsyncFaults {
         stage.depose(leader -> delayOne(stage, leader, HUNG));
     }
 
+    /**
+     * A leader that gets only reads waits for no entry, and must leave nevertheless. Its next
+     * periodic sync comes before the handover in some cases, and then blocks that.
+     */
+    static void hangReadingLeader(Stage stage) {
+        TestNode leader = stage.anyLeader();
+        stage.workload().avoid(leader);
+        stage.hold();
+        delay(stage, List.of(leader), HUNG, stage::awaitProgress);
+        stage.workload().avoid(null);
+    }
+
     static void hangFollower(Stage stage) {
         delayOne(stage, stage.replicas(stage.anyShard()).getLast(), HUNG);
     }
