@@ -619,7 +619,7 @@
                 <locales.only>text</locales.only>
             </properties>
         </profile>
-        <!-- The large counts of every suite, see docs/testing.md. Modules add their own. -->
+        <!-- The large counts of every suite, see docs/internals/testing.md. Modules add their own. -->
         <profile>
             <id>crash</id>
             <properties>
@@ -641,7 +641,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Adds what a public Maven repository requires. See docs/installing.md. -->
+        <!-- Adds what a public Maven repository requires. See docs/start/installing.md. -->
         <profile>
             <id>publish</id>
             <properties>
@@ -770,7 +770,7 @@
             </build>
         </profile>
         <!-- Runs only the fuzz tests, under Jazzer, a fuzzer with native code that the default build
-             does not use. See docs/testing.md for input counts and time limits. -->
+             does not use. See docs/internals/testing.md for input counts and time limits. -->
         <profile>
             <id>fuzz</id>
             <properties>
@@ -802,7 +802,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The tests of real libraries, which need other programs. See docs/applications.md. -->
+        <!-- The tests of real libraries, which need other programs. See docs/guides/applications.md. -->
         <profile>
             <id>applications</id>
             <modules>

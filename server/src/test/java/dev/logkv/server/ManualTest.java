@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
  * -Dlogkv.manual.update=true}, it rewrites them instead.
  */
 class ManualTest {
-    private static final Path PAGE = Path.of(System.getProperty("logkv.root"), "docs", "server.md");
+    private static final Path PAGE =
+            Path.of(System.getProperty("logkv.root"), "docs/guides/server.md");
 
     @Test
     void commandTables_inTheManual_areGeneratedFromTheCode() throws IOException {

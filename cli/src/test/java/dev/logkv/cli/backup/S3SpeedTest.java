@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints the rates of docs/backups.md, with the candidates taking turns: {@code ./dev suite
+ * Prints the rates of docs/operate/backups.md, with the candidates taking turns: {@code ./dev suite
  * s3-speed}.
  */
 @EnabledIfSystemProperty(named = "logkv.s3", matches = "true")

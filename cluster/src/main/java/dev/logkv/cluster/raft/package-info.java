@@ -53,6 +53,6 @@
  * </ul>
  *
  * <p>Ratis's linearizable reads are not offered, because they can be stale on a deposed leader
- * (docs/design/decisions.md).
+ * (docs/internals/design/decisions.md).
  */
 package dev.logkv.cluster.raft;

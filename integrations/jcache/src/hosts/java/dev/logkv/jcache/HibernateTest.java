@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Hibernate recipe of docs/jcache.md, over H2. */
+/** The Hibernate recipe of docs/guides/jcache.md, over H2. */
 class HibernateTest {
 
     /**

@@ -26,7 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.DefaultResourceLoader;
 
-/** The Spring Boot recipe of docs/jcache.md, through two releases of an application. */
+/** The Spring Boot recipe of docs/guides/jcache.md, through two releases of an application. */
 @Timeout(300)
 class SpringBootTest {
 

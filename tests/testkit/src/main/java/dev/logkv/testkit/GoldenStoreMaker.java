@@ -17,7 +17,7 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Creates the golden stores of a release. Uses only the public API, so that it runs against any
- * release. See docs/testing.md.
+ * release. See docs/internals/testing.md.
  */
 final class GoldenStoreMaker {
 

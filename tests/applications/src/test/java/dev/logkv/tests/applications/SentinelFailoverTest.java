@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SentinelFailoverTest {
     private static final int KILLS = Integer.getInteger("logkv.applications.kills", 5);
     private static final int JOBS_BETWEEN_KILLS = 200;
-    private static final Path MANUAL = Path.of("../../docs/sentinel.md");
+    private static final Path MANUAL = Path.of("../../docs/operate/sentinel.md");
     private static final String PASSWORD = "secret";
 
     @RegisterExtension final TestCluster cluster = new TestCluster(SentinelFailoverTest::newHost);

@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Runs the sample methods of docs/guide.md, and checks that the guide shows them verbatim. */
+/**
+ * Runs the sample methods of docs/guides/guide.md, and checks that the guide shows them verbatim.
+ */
 class GuideTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root"));
@@ -159,7 +161,7 @@ class GuideTest {
 
     @Test
     void guide_showsMethods_asTheyAreHere() throws IOException {
-        String guide = Files.readString(ROOT.resolve("docs/guide.md"));
+        String guide = Files.readString(ROOT.resolve("docs/guides/guide.md"));
         String source =
                 Files.readString(
                         ROOT.resolve(
