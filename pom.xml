@@ -53,7 +53,7 @@
 
     <properties>
         <!-- The version of all modules. Keep the README in sync. -->
-        <revision>0.2.0-SNAPSHOT</revision>
+        <revision>0.3.0-SNAPSHOT</revision>
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
