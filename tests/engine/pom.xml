@@ -96,7 +96,7 @@
             </dependencies>
         </profile>
         <!-- The crash, fault and corruption suites with their large counts. A suite fails if it does not
-             reach its count. What each property means: docs/internals/testing.md. -->
+             reach its count. What each property means: docs/internals/testing-engine.md. -->
         <profile>
             <id>crash</id>
             <properties>

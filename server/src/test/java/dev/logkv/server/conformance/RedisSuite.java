@@ -41,7 +41,7 @@ final class RedisSuite {
         this.directory = directory;
         assertThat(source.resolve("tests/test_helper.tcl"))
                 .withFailMessage(
-                        "Redis's suite is not in '%s'. Set -Dlogkv.redis.source to the absolute path of Redis 7.0's source tree; see docs/internals/testing.md",
+                        "Redis's suite is not in '%s'. Set -Dlogkv.redis.source to the absolute path of Redis 7.0's source tree; see docs/internals/testing-server.md",
                         source)
                 .exists();
         try (Stream<Path> files = Files.walk(source.resolve("tests"))) {

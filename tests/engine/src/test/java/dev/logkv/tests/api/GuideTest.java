@@ -24,9 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the sample methods of docs/guides/guide.md, and checks that the guide shows them verbatim.
- */
+/** Runs the sample methods of the guides, and checks that the pages show them verbatim. */
 class GuideTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root"));
@@ -161,7 +159,9 @@ class GuideTest {
 
     @Test
     void guide_showsMethods_asTheyAreHere() throws IOException {
-        String guide = Files.readString(ROOT.resolve("docs/guides/guide.md"));
+        String guide =
+                Files.readString(ROOT.resolve("docs/guides/guide.md"))
+                        + Files.readString(ROOT.resolve("docs/guides/transactions.md"));
         String source =
                 Files.readString(
                         ROOT.resolve(
