@@ -19,22 +19,20 @@ import org.junit.jupiter.api.Test;
  * -Dlogkv.manual.update=true}, it rewrites them instead.
  */
 class ManualTest {
-    private static final Path PAGE =
-            Path.of(System.getProperty("logkv.root"), "docs/guides/server.md");
+    private static final Path DOCS = Path.of(System.getProperty("logkv.root"), "docs");
 
     @Test
     void commandTables_inTheManual_areGeneratedFromTheCode() throws IOException {
         List<Command> commands = allCommands();
-        String page = Files.readString(PAGE).replace("\r\n", "\n");
+        check("reference/redis.md", "commands", byGroup(commands));
+        check("guides/server.md", "bucket commands", bucketSyntax(commands));
+    }
 
-        String generated =
-                replace(
-                        replace(page, "commands", byGroup(commands)),
-                        "bucket commands",
-                        bucketSyntax(commands));
-
+    private static void check(String file, String section, String content) throws IOException {
+        String page = Files.readString(DOCS.resolve(file)).replace("\r\n", "\n");
+        String generated = replace(page, section, content);
         if (Boolean.getBoolean("logkv.manual.update")) {
-            Files.writeString(PAGE, generated);
+            Files.writeString(DOCS.resolve(file), generated);
         } else {
             assertThat(page)
                     .as("run this test with -Dlogkv.manual.update=true")

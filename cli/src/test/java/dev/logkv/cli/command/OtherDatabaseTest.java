@@ -44,7 +44,8 @@ class OtherDatabaseTest {
                         Cli.run("compact", directory),
                         Cli.run("verify", directory))) {
             assertThat(result.exitCode()).isEqualTo(4);
-            assertThat(result.err()).contains(engine, "'logkv import'", "docs/guides/migrating.md");
+            assertThat(result.err())
+                    .contains(engine, "'logkv import'", "docs/guides/from-rocksdb.md");
         }
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder(names);
         for (String name : names) {

@@ -34,7 +34,7 @@ public final class OtherDatabase {
     }
 
     private static String message(String engine, String file) {
-        return "it contains %s database (%s), which LogKV cannot read. Use another directory; 'logkv import' copies the data, see docs/guides/migrating.md"
+        return "it contains %s database (%s), which LogKV cannot read. Use another directory; 'logkv import' copies the data, see docs/guides/from-rocksdb.md"
                 .formatted(engine, file);
     }
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the API calls that docs/guides/migrating.md shows, exactly as written there. */
+/** Runs the API calls that docs/guides/from-rocksdb.md shows, exactly as written there. */
 class MigratingTest {
 
     private final byte[] key = {1};
