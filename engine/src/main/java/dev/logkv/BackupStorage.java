@@ -3,6 +3,7 @@ package dev.logkv;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,14 @@ public interface BackupStorage {
      * with a {@code /} after the prefix are cut off behind it, and have the size 0.
      */
     SortedMap<String, Long> list(String prefix) throws IOException;
+
+    /**
+     * Passes the same objects to a visitor, in any order. A storage with paged listings overrides
+     * this, so that only one page is in memory.
+     */
+    default void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
+        list(prefix).forEach(visitor::accept);
+    }
 
     /** Deletes those of the named objects that exist, in any order. */
     void delete(List<String> names) throws IOException;

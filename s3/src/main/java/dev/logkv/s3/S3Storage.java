@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -160,6 +161,12 @@ public final class S3Storage implements BackupStorage {
     @Override
     public SortedMap<String, Long> list(String prefix) throws IOException {
         SortedMap<String, Long> sizes = new TreeMap<>();
+        list(prefix, sizes::put);
+        return sizes;
+    }
+
+    @Override
+    public void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
         try {
             for (ListObjectsV2Response page :
                     client.listObjectsV2Paginator(
@@ -168,16 +175,18 @@ public final class S3Storage implements BackupStorage {
                 page.contents()
                         .forEach(
                                 object ->
-                                        sizes.put(
+                                        visitor.accept(
                                                 object.key().substring(root.length()),
                                                 object.size()));
                 page.commonPrefixes()
-                        .forEach(level -> sizes.put(level.prefix().substring(root.length()), 0L));
+                        .forEach(
+                                level ->
+                                        visitor.accept(
+                                                level.prefix().substring(root.length()), 0L));
             }
         } catch (SdkException | UncheckedIOException e) {
             throw failure("ListObjectsV2", e);
         }
-        return sizes;
     }
 
     @Override

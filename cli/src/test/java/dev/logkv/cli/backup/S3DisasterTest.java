@@ -92,6 +92,12 @@ class S3DisasterTest {
                                 .waitFor())
                 .as("grep finds nothing")
                 .isOne();
+
+        second.process.destroy();
+        second.process.waitFor();
+        awaitBackups(1, serve("second", true, "--backup-adopt"));
+        logkv("restore", URL, "adopted");
+        assertThat(call(serve("adopted", false), "GET", "writer")).isEqualTo("second");
     }
 
     @Test
@@ -122,6 +128,9 @@ class S3DisasterTest {
         Instant killed;
         try (writes) {
             awaitBackups(1, nodes);
+            Process follower =
+                    site.start(S3Site.logkv(List.of(), "backup", "node0", "followed", "--follow"));
+            S3Site.await("the manual backup", () -> site.output(follower).contains("backup 1"));
             writes.awaitMore(500);
             beforeSplit = Instant.now();
             site.run(
@@ -133,6 +142,8 @@ class S3DisasterTest {
                             "--yes",
                             "--server=127.0.0.1:" + ports.getFirst()));
             awaitBackups(2, nodes);
+            assertThat(follower.waitFor()).isPositive();
+            assertThat(site.output(follower)).contains("only shard was split");
             Server leader =
                     Stream.of(nodes)
                             .filter(node -> !info(node).contains("backup_stores:0"))
@@ -141,7 +152,6 @@ class S3DisasterTest {
             destroy(leader);
             Server[] survivors =
                     Stream.of(nodes).filter(node -> node != leader).toArray(Server[]::new);
-            awaitBackups(2, survivors);
             writes.awaitMore(10_000);
             killed = destroy(survivors);
         }

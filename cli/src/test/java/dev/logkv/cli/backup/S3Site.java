@@ -90,6 +90,10 @@ final class S3Site implements AutoCloseable {
         }
     }
 
+    Process server() {
+        return server;
+    }
+
     Path keyFile() {
         return root.resolve("backup.key");
     }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,7 @@ class S3SpeedTest {
     private static final int MEGABYTES = Integer.getInteger("logkv.s3.megabytes", 5_000);
     private static final int ROUNDS = Integer.getInteger("logkv.s3.rounds", 3);
     private static final int WRITES = Integer.getInteger("logkv.s3.writes", 500_000);
-    private static final List<String> JVM =
-            List.of("-da", "-XX:TieredStopAtLevel=4", "-Dhttp.maxConnections=16");
+    private static final String LAUNCHER = System.getProperty("logkv.root") + "/logkv";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path root;
@@ -37,6 +37,13 @@ class S3SpeedTest {
 
     @BeforeEach
     void start() throws Exception {
+        // The launcher builds on first use, which needs the user's environment.
+        assertThat(
+                        new ProcessBuilder(LAUNCHER, "backups", S3Site.BUCKET, "--help")
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                                .start()
+                                .waitFor())
+                .isZero();
         site = new S3Site(root);
     }
 
@@ -63,27 +70,33 @@ class S3SpeedTest {
         for (int round = 0; round < ROUNDS; round++) {
             transfer(
                     "LogKV",
-                    S3Site.logkv(JVM, "backup", "store", S3Site.BUCKET),
-                    S3Site.logkv(JVM, "restore", S3Site.BUCKET, "copy"));
+                    logkv("backup", "store", S3Site.BUCKET),
+                    logkv("restore", S3Site.BUCKET, "copy"));
             transfer(
                     "rclone",
                     S3Site.rclone("copy", "store", "s3:backups"),
                     S3Site.rclone("copy", "s3:backups", "copy"));
             transfer(
                     "LogKV, encrypted",
-                    S3Site.logkv(JVM, "backup", "store", S3Site.BUCKET, key),
-                    S3Site.logkv(JVM, "restore", S3Site.BUCKET, "copy", key));
+                    logkv("backup", "store", S3Site.BUCKET, key),
+                    logkv("restore", S3Site.BUCKET, "copy", key));
         }
     }
 
     private void transfer(String name, List<String> upload, List<String> download)
             throws Exception {
+        double up = seconds(upload);
+        site.run(List.of("sync", "-f", "."));
+        double down = seconds(download);
+        // LogKV syncs what it restores, and rclone does not.
+        double durable = down + seconds(List.of("sync", "-f", "."));
         System.out.printf(
                 Locale.ROOT,
-                "%s: up %.0f MB/s, down %.0f MB/s\n",
+                "%s: up %.0f MB/s, down %.0f MB/s, down and synced %.0f MB/s\n",
                 name,
-                MEGABYTES / seconds(upload),
-                MEGABYTES / seconds(download));
+                MEGABYTES / up,
+                MEGABYTES / down,
+                MEGABYTES / durable);
         site.run(List.of("sh", "-ec", "cd store; for f in *.table; do cmp $f ../copy/$f; done"));
         site.delete(root.resolve("copy"));
         site.run(S3Site.rclone("purge", "s3:backups"));
@@ -94,11 +107,10 @@ class S3SpeedTest {
     void writer_withAndWithoutABackup() throws Exception {
         int plain = S3Site.freePort();
         int followed = S3Site.freePort();
-        site.serve(S3Site.logkv(JVM, "serve", "plain", "--port=" + plain));
+        Process alone = site.serve(logkv("serve", "plain", "--port=" + plain));
         Process server =
                 site.serve(
-                        S3Site.logkv(
-                                JVM,
+                        logkv(
                                 "serve",
                                 "followed",
                                 "--port=" + followed,
@@ -108,17 +120,19 @@ class S3SpeedTest {
             for (int round = 0; round <= ROUNDS; round++) {
                 System.out.printf(
                         Locale.ROOT,
-                        "pipeline %d%s: %.0f SET/s without, %.0f with a backup\n",
+                        "pipeline %d%s: %s without, %s with a backup\n",
                         pipeline,
                         round == 0 ? ", warm-up" : "",
-                        rate(plain, pipeline),
-                        rate(followed, pipeline));
+                        rate(alone, plain, pipeline),
+                        rate(server, followed, pipeline));
             }
         }
         assertThat(site.output(server)).doesNotContain("failing");
     }
 
-    private double rate(int port, int pipeline) throws Exception {
+    private String rate(Process server, int port, int pipeline) throws Exception {
+        double own = cpuMicros(server);
+        double storage = cpuMicros(site.server());
         int writes = pipeline == 1 ? WRITES : 4 * WRITES;
         double rate =
                 writes
@@ -141,7 +155,27 @@ class S3SpeedTest {
                                         < System.nanoTime() - ended;
                     });
         }
-        return rate;
+        return String.format(
+                Locale.ROOT,
+                "%.0f SET/s (CPU us each: server %.1f, storage %.1f)",
+                rate,
+                (cpuMicros(server) - own) / writes,
+                (cpuMicros(site.server()) - storage) / writes);
+    }
+
+    private static double cpuMicros(Process process) {
+        return process.info().totalCpuDuration().orElseThrow().toNanos() / 1e3;
+    }
+
+    private static List<String> logkv(String... arguments) {
+        return Stream.concat(
+                        Stream.of(
+                                "env",
+                                "JAVA_HOME=" + System.getProperty("java.home"),
+                                "LOGKV_JAVA_OPTIONS=-Xmx256m",
+                                LAUNCHER),
+                        Stream.of(arguments))
+                .toList();
     }
 
     private double seconds(List<String> command) throws Exception {

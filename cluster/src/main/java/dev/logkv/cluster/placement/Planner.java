@@ -206,7 +206,7 @@ public final class Planner {
         replicas.add(new ArrayList<>(assigned));
     }
 
-    /** Gives a shard a new Raft group, which starts from one replica . */
+    /** Gives a shard a new Raft group, which starts from one replica. */
     public void recover(int shard, String survivor) {
         recovered = shard;
         settings.remove(Placement.PARENT_PREFIX + shard);

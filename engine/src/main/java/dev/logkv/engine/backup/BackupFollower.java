@@ -25,6 +25,9 @@ final class BackupFollower implements AutoCloseable {
     /** The interval at which the log is copied, in milliseconds. */
     static final long COPY_MILLIS = 1_000;
 
+    /** A {@link ChunkList}'s entry, and three of {@link ObjectSizes} during a sweep. */
+    private static final long HEAP_BYTES_PER_CHUNK = 100;
+
     /** Warnings from new backups; the caller logs and clears them between rounds. */
     final List<String> warnings = new ArrayList<>();
 
@@ -113,13 +116,7 @@ final class BackupFollower implements AutoCloseable {
         }
         if (previous != null
                 && previous.number() + 1 == contents.nextNumber()
-                && previous.references()
-                        .allMatch(
-                                file ->
-                                        repository
-                                                .objects()
-                                                .present()
-                                                .containsAll(file.objects()))) {
+                && previous.references().allMatch(repository.objects()::hasAll)) {
             try {
                 tail =
                         LogTail.open(
@@ -181,7 +178,9 @@ final class BackupFollower implements AutoCloseable {
         copiedMillis = clock.millis();
         if (reach != null) {
             repository.reload();
-            repository.objects().refresh(new Progress(copying(listener), 0));
+            if (!repository.isSlowToList()) {
+                repository.objects().refresh(new Progress(copying(listener), 0));
+            }
         }
         if (hold.bytes() == 0) {
             // The store was replaced by a copy, or by an unrelated store that must not be modified.
@@ -213,7 +212,12 @@ final class BackupFollower implements AutoCloseable {
      */
     void prune(int keep, long sinceMillis, ProgressListener listener) throws IOException {
         closeTail();
-        Sweep.prune(repository, keep, sinceMillis);
+        Sweep.Deletion deletion = Sweep.prune(repository, keep, sinceMillis);
+        if (repository.chunks() * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
+            warnings.add(
+                    "the %s objects in %s take half of the heap; shorten the retention, or enlarge the heap"
+                            .formatted(repository.chunks(), places.site().text()));
+        }
         if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
             var damaged = repository.contents().damaged();
             warnings.add(
@@ -230,7 +234,7 @@ final class BackupFollower implements AutoCloseable {
                         store,
                         repository,
                         repository.contents().backups().getLast());
-        repository.deleteDiscarded(new Progress(copying(listener), 0));
+        deletion.finish(new Progress(copying(listener), 0));
     }
 
     /**

@@ -286,6 +286,10 @@ public final class BackupRepository {
                 Admission.of(places, store, repository.contents(), clock.millis());
             }
             repository.claim(Succession.manual(places, store, repository, clock.millis()));
+            if (repository.isSlowToList()) {
+                // A single backup has no later one that would replace missing objects.
+                repository.objects().refresh(Progress.none());
+            }
             return create(store, repository, began, warnings, listener);
         }
     }
@@ -364,9 +368,8 @@ public final class BackupRepository {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
                         repository.claim(found -> found);
-                        Backup.Pruned pruned = Sweep.prune(repository, keep, Long.MAX_VALUE);
-                        repository.deleteDiscarded(Progress.none());
-                        return pruned;
+                        return Sweep.prune(repository, keep, Long.MAX_VALUE)
+                                .finish(Progress.none());
                     }
                 });
     }

@@ -181,7 +181,7 @@ final class BackupWriter {
     private List<StoredFile> takeFiles(List<StoredFile> unchanged) throws IOException {
         Map<String, StoredFile> taken = new HashMap<>();
         for (StoredFile file : unchanged) {
-            if (repository.objects().present().containsAll(file.objects())) {
+            if (repository.objects().hasAll(file)) {
                 taken.put(RepositoryFiles.storeName(file.name()), file);
             }
         }

@@ -60,7 +60,7 @@ final class Downloads implements AutoCloseable {
         CRC32C checksum = new CRC32C();
         for (Chunk chunk : file.chunks()) {
             transfers.submit(
-                    () -> objects.read(chunk.name(file.name())),
+                    () -> read(chunk, file),
                     content -> deliver(file, chunk.offset(), content, checksum, target));
         }
         for (long at = 0; file.chunks().isEmpty() && at < file.bytes(); at += Chunk.BYTES_MAX) {
@@ -73,12 +73,21 @@ final class Downloads implements AutoCloseable {
         }
     }
 
+    /** The file's checksum covers a chunk of the right size. */
+    private byte[] read(Chunk chunk, StoredFile file) throws IOException {
+        byte[] content = objects.readWithoutDigest(chunk.name(file.name()));
+        return content.length == chunk.bytes() ? content : objects.read(chunk.name(file.name()));
+    }
+
     private void deliver(
             StoredFile file, long offset, byte[] content, CRC32C checksum, Target target)
             throws IOException {
         int bytes = (int) Math.min(content.length, file.bytes() - offset);
         checksum.update(content, 0, bytes);
         if (offset + bytes == file.bytes() && (int) checksum.getValue() != file.checksum()) {
+            for (Chunk chunk : file.chunks()) {
+                objects.read(chunk.name(file.name())); // names the corrupt one
+            }
             throw new LogKVException.Corruption(
                     file.name(), 0, "checksum mismatch in the bytes up to offset " + file.bytes());
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,15 @@ record NestedStorage(BackupStorage parent, String level) implements BackupStorag
     @Override
     public SortedMap<String, Long> list(String prefix) throws IOException {
         SortedMap<String, Long> sizes = new TreeMap<>();
-        parent.list(full(prefix))
-                .forEach((name, size) -> sizes.put(name.substring(level.length() + 1), size));
+        list(prefix, sizes::put);
         return sizes;
+    }
+
+    @Override
+    public void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
+        parent.list(
+                full(prefix),
+                (name, size) -> visitor.accept(name.substring(level.length() + 1), size));
     }
 
     @Override

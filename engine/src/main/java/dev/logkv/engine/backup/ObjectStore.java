@@ -10,15 +10,12 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +29,10 @@ final class ObjectStore {
     private final Scheduler scheduler;
 
     /** The objects of the last listing, and the chunks written since. */
-    private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+    private volatile ObjectSizes sizes = new ObjectSizes();
+
+    /** What replaces {@link #sizes} when the running listing ends; otherwise the same. */
+    private volatile ObjectSizes nextSizes = sizes;
 
     private final AtomicLong writtenBytes = new AtomicLong();
 
@@ -75,30 +75,53 @@ final class ObjectStore {
                 : List.copyOf(storage.list(prefix).keySet());
     }
 
-    /**
-     * Lists the objects again. A chunk that is written meanwhile may be missed, and is then just
-     * written twice.
-     */
+    /** Lists the objects again. The listener may write chunks meanwhile. */
     void refresh(Progress progress) throws IOException {
-        try (Transfers transfers = transfers(progress)) {
-            transfers.submit(
-                    () -> storage.list(""),
-                    listed -> {
-                        sizes.clear();
-                        sizes.putAll(listed);
-                    });
-            transfers.finish();
-        }
+        refresh(progress, _ -> false);
     }
 
-    /** Returns the names of the objects that are known to exist. */
-    Set<String> present() {
-        return Collections.unmodifiableSet(sizes.keySet());
+    /** Also returns the names that meet a condition, which runs on another thread. */
+    List<String> refresh(Progress progress, Predicate<String> isWanted) throws IOException {
+        var listed = new ObjectSizes();
+        List<String> wanted = new ArrayList<>();
+        nextSizes = listed;
+        try (Transfers transfers = transfers(progress)) {
+            transfers.submit(
+                    () -> {
+                        storage.list(
+                                "",
+                                (name, bytes) -> {
+                                    listed.put(name, bytes);
+                                    if (isWanted.test(name)) {
+                                        wanted.add(name);
+                                    }
+                                });
+                        return listed;
+                    },
+                    complete -> sizes = complete);
+            transfers.finish();
+        } finally {
+            nextSizes = sizes;
+        }
+        return wanted;
+    }
+
+    /** Takes these objects to exist, until the next listing. */
+    void assume(ObjectSizes expected) {
+        sizes = expected;
+        nextSizes = expected;
+    }
+
+    /** Returns whether all objects of a file are known to exist. */
+    boolean hasAll(StoredFile file) {
+        return file.objects().stream().allMatch(name -> sizes.get(name) > 0);
     }
 
     /** Treats an object as deleted, and returns its size. */
     long forget(String name) {
-        return Objects.requireNonNullElse(sizes.remove(name), 0L);
+        long bytes = sizes.get(name);
+        sizes.put(name, 0);
+        return bytes;
     }
 
     /**
@@ -132,7 +155,8 @@ final class ObjectStore {
         } catch (IOException e) {
             throw new Failure(e);
         }
-        sizes.put(name, (long) stored.length);
+        sizes.put(name, stored.length);
+        nextSizes.put(name, stored.length);
         return content.length;
     }
 
@@ -141,7 +165,7 @@ final class ObjectStore {
      * of its own.
      */
     private boolean has(String name, byte[] content) {
-        if (sizes.getOrDefault(name, 0L) < content.length) {
+        if (sizes.get(name) < content.length) {
             return false;
         }
         try {
@@ -158,14 +182,22 @@ final class ObjectStore {
      * @throws LogKVException.Corruption if it is missing or altered, or its key is unknown
      */
     byte[] read(String name) throws Failure {
+        byte[] content = readWithoutDigest(name);
+        // Decryption has authenticated the name, and with it the digest.
+        if (cipher == null && !Chunk.hasDigest(name, digest(content))) {
+            throw new LogKVException.Corruption(
+                    name, 0, "checksum mismatch in the bytes up to offset " + content.length);
+        }
+        return content;
+    }
+
+    /**
+     * Reads a chunk for a caller that has a cheaper checksum. An encrypted one is still
+     * authenticated.
+     */
+    byte[] readWithoutDigest(String name) throws Failure {
         try {
-            byte[] content = unseal(name, range(name, 0, Integer.MAX_VALUE));
-            // Decryption has authenticated the name, and with it the digest.
-            if (cipher == null && !Chunk.hasDigest(name, digest(content))) {
-                throw new LogKVException.Corruption(
-                        name, 0, "checksum mismatch in the bytes up to offset " + content.length);
-            }
-            return content;
+            return unseal(name, range(name, 0, Integer.MAX_VALUE));
         } catch (KeyException e) {
             throw new LogKVException.Corruption(name, 0, String.valueOf(e.getMessage()));
         }

@@ -3,11 +3,12 @@ package dev.logkv.engine.backup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Repository implements AutoCloseable {
+    /** Ten pages of an object store's listing. */
+    private static final int QUICK_LISTING_MAX = 10_000;
+
     private final ObjectStore objects;
     private final BackupCatalog catalog;
-
-    /** Discarded objects that have yet to be deleted. */
-    private final List<String> garbage = new ArrayList<>();
 
     private @Nullable RepositoryListing contents;
     private @Nullable KnownFiles known;
@@ -100,12 +101,44 @@ final class Repository implements AutoCloseable {
         return catalog instanceof HeadCatalog;
     }
 
-    /** Becomes the writer, and lists the objects. */
+    /** Becomes the writer, and lists the objects unless that {@linkplain #isSlowToList is slow}. */
     void claim(Head.Claim claim) throws IOException {
         catalog.claim(claim);
         contents = null;
         known = null;
-        objects.refresh(Progress.none());
+        if (isSlowToList()) {
+            objects.assume(referenced());
+        } else {
+            objects.refresh(Progress.none());
+        }
+    }
+
+    /**
+     * Returns whether a listing would delay a continuous backup. Only the sweep after each backup
+     * then lists, so a missing object is noticed one backup later.
+     */
+    boolean isSlowToList() throws IOException {
+        return !objects.isLocal() && chunks() > QUICK_LISTING_MAX;
+    }
+
+    /** Returns about how many chunks the backups refer to. */
+    long chunks() throws IOException {
+        return files().mapToLong(file -> file.chunks().size()).sum();
+    }
+
+    private Stream<StoredFile> files() throws IOException {
+        return contents().backups().stream().flatMap(StoredBackup::references).distinct();
+    }
+
+    private Stream<String> referencedNames() throws IOException {
+        return Stream.concat(
+                catalog.objects().stream(), files().flatMap(file -> file.objects().stream()));
+    }
+
+    private ObjectSizes referenced() throws IOException {
+        var referenced = new ObjectSizes();
+        referencedNames().forEach(name -> referenced.put(name, Integer.MAX_VALUE));
+        return referenced;
     }
 
     /** Commits a backup whose objects are durable; see {@link BackupCatalog#put}. */
@@ -137,17 +170,13 @@ final class Repository implements AutoCloseable {
     }
 
     /**
-     * Gives up the objects that no backup refers to, and returns their size. No backup may be
+     * Deletes the objects that no backup refers to, and returns their size. No backup may be
      * unreadable or in progress.
+     *
+     * @param progress may extend the newest backup in an object store meanwhile
      */
-    long discardUnreferenced() throws IOException {
-        Set<String> unused = new TreeSet<>(objects.present());
-        contents().backups().stream()
-                .flatMap(StoredBackup::references)
-                .distinct()
-                .forEach(file -> file.objects().forEach(unused::remove));
-        unused.removeAll(catalog.objects());
-        unused.removeIf(name -> !Chunk.isName(name) && !RepositoryFiles.isStored(name));
+    long deleteUnreferenced(Progress progress) throws IOException {
+        List<String> unused = unreferenced(progress);
         if (unused.isEmpty()) {
             return 0;
         }
@@ -155,32 +184,34 @@ final class Repository implements AutoCloseable {
         long bytes = unused.stream().mapToLong(objects::forget).sum();
         if (objects.isLocal()) {
             // The lock excludes other writers, and a full disk may have no room for a commit.
-            objects.storage().delete(List.copyOf(unused));
-        } else {
-            catalog.endGeneration();
-            garbage.addAll(unused);
+            objects.storage().delete(unused);
+            return bytes;
+        }
+        catalog.endGeneration();
+        try (Transfers transfers = objects.transfers(progress)) {
+            transfers.submit(
+                    () -> {
+                        objects.storage().delete(unused);
+                        return unused;
+                    },
+                    _ -> {});
+            transfers.finish();
         }
         return bytes;
     }
 
-    /**
-     * Deletes the discarded objects of an object store. The listener may write to the repository
-     * meanwhile.
-     */
-    void deleteDiscarded(Progress progress) throws IOException {
-        List<String> names = List.copyOf(garbage);
-        garbage.clear(); // after a failure, the next listing finds them again
-        if (!names.isEmpty()) {
-            try (Transfers transfers = objects.transfers(progress)) {
-                transfers.submit(
-                        () -> {
-                            objects.storage().delete(names);
-                            return names;
-                        },
-                        _ -> {});
-                transfers.finish();
-            }
+    private List<String> unreferenced(Progress progress) throws IOException {
+        ObjectSizes referenced = referenced();
+        Predicate<String> isUnused =
+                name ->
+                        referenced.get(name) == 0
+                                && (Chunk.isName(name) || RepositoryFiles.isStored(name));
+        if (objects.isLocal()) {
+            return objects.names("").stream().filter(isUnused).toList();
         }
+        Set<String> unused = new HashSet<>(objects.refresh(progress, isUnused));
+        referencedNames().forEach(unused::remove); // the log has grown during the listing
+        return unused.stream().sorted().toList();
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.List;
 record StoredFile(String name, long bytes, int checksum, List<Chunk> chunks) {
 
     StoredFile {
-        chunks = List.copyOf(chunks);
+        chunks = new ChunkList(chunks);
     }
 
     StoredFile(String name, long bytes, int checksum) {

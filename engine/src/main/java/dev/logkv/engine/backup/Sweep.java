@@ -15,6 +15,11 @@ import java.util.TreeSet;
  */
 final class Sweep {
 
+    /** The slow rest of a prune, which changes no backup. */
+    interface Deletion {
+        Backup.Pruned finish(Progress progress) throws IOException;
+    }
+
     private Sweep() {}
 
     /**
@@ -53,30 +58,30 @@ final class Sweep {
      * later needs none of them.
      */
     static void unneeded(Repository repository) throws IOException {
-        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE);
-        repository.deleteDiscarded(Progress.none());
+        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE).finish(Progress.none());
     }
 
     /**
-     * Removes all but the newest {@code keep} backups of each series, and discards the files that
-     * only those needed. Does nothing while a restore from a directory is running. {@link
-     * Repository#deleteDiscarded} must follow.
+     * Removes all but the newest {@code keep} backups of each series. The result deletes the files
+     * that only those needed. Does nothing while a restore from a directory is running.
      *
      * @param sinceMillis the backups from the first that reaches this time are kept too
      */
-    static Backup.Pruned prune(Repository repository, int keep, long sinceMillis)
-            throws IOException {
+    static Deletion prune(Repository repository, int keep, long sinceMillis) throws IOException {
         List<Long> expired = expired(repository.contents(), keep, sinceMillis);
         if (!repository.remove(expired)) {
-            return new Backup.Pruned(0, 0, !expired.isEmpty());
+            return _ -> new Backup.Pruned(0, 0, !expired.isEmpty());
         }
         if (!repository.contents().damaged().isEmpty()) {
-            return new Backup.Pruned(expired.size(), 0); // what a corrupt backup needs is unknown
+            // What a corrupt backup needs is unknown.
+            return _ -> new Backup.Pruned(expired.size(), 0);
         }
         // A full disk needs space before backups can be rewritten.
-        long bytes = repository.objects().isLocal() ? repository.discardUnreferenced() : 0;
+        long bytes =
+                repository.objects().isLocal() ? repository.deleteUnreferenced(Progress.none()) : 0;
         separate(repository);
-        return new Backup.Pruned(expired.size(), bytes + repository.discardUnreferenced());
+        return progress ->
+                new Backup.Pruned(expired.size(), bytes + repository.deleteUnreferenced(progress));
     }
 
     /** Rewrites backups to remove the parts that connected them to deleted ones. */

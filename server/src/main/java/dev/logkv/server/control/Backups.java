@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class Backups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backups.class.getName());
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final SlotRange ALL_SLOTS = new SlotRange(0, Topology.SLOTS - 1);
 
     /** The usual lag is a few seconds. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
@@ -104,7 +103,7 @@ public final class Backups implements AutoCloseable {
             thread.start();
         } else {
             add(
-                    new Duty(store, 0, 0, ALL_SLOTS),
+                    new Duty(store, 0, 0, SlotRange.ALL),
                     target.repository.start(directory(store), target.policy));
         }
     }
@@ -133,10 +132,10 @@ public final class Backups implements AutoCloseable {
             warnings =
                     List.of(
                             (pending > 0
-                                            ? "the store is still being copied to the backup, after "
-                                            : "the backup is behind by ")
+                                            ? "new writes are not backed up until the store has been copied, which began "
+                                            : "the backup has only the writes up to ")
                                     + lag.toSeconds()
-                                    + " seconds");
+                                    + " seconds ago");
         }
         return Optional.of(
                 new Summary(
@@ -221,7 +220,7 @@ public final class Backups implements AutoCloseable {
                             replica.store(),
                             replica.shard(),
                             replica.appliedTerm(),
-                            Objects.requireNonNullElse(replica.slots(), ALL_SLOTS));
+                            Objects.requireNonNullElse(replica.slots(), SlotRange.ALL));
             boolean leads = topology.self().equals(leader);
             boolean isBusy =
                     stopping.containsKey(duty.shard)

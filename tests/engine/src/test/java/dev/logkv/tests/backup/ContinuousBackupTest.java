@@ -353,10 +353,12 @@ class ContinuousBackupTest {
         site.put(STORE, "one");
         BackgroundBackup backup = reader.unstarted(STORE, Policy.DEFAULT);
         run(backup, 1);
+        int[] afterCommit = {0};
         faults =
                 () ->
                         reader.list().backups().size() > 1
                                         && bucket.objects.tailMap("head").size() == 1
+                                        && afterCommit[0]++ > 0 // the first is the sweep
                                 ? Fault.THROTTLED
                                 : Fault.NONE;
         assertThatThrownBy(() -> writer.create(STORE, NONE)).hasMessageContaining("not released");

@@ -53,7 +53,7 @@ class OperatorYearTest {
                         OperatorYear.run(
                                 FIRST_SEED + i,
                                 Integer.getInteger(
-                                        "logkv.year.days", Effort.of(50, OperatorYear.DAYS)),
+                                        "logkv.year.days", Effort.of(90, OperatorYear.DAYS)),
                                 false,
                                 true);
                 System.out.println("operator year in an object store: " + outcomes);

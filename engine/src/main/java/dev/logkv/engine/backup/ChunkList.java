@@ -1,0 +1,48 @@
+package dev.logkv.engine.backup;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.RandomAccess;
+import java.util.UUID;
+
+/**
+ * The contiguous chunks of a file in one array, because a week of log can have a million.
+ * Immutable.
+ */
+final class ChunkList extends AbstractList<Chunk> implements RandomAccess {
+    /** The end, the halves of the digest, and the generation. */
+    private static final int FIELDS = 4;
+
+    private final long[] fields;
+
+    ChunkList(List<Chunk> chunks) {
+        fields = new long[FIELDS * chunks.size()];
+        int at = 0;
+        for (Chunk chunk : chunks) {
+            assert chunk.offset() == offset(at) : "not contiguous: " + chunks;
+            fields[at++] = chunk.end();
+            fields[at++] = chunk.digest().getMostSignificantBits();
+            fields[at++] = chunk.digest().getLeastSignificantBits();
+            fields[at++] = chunk.generation();
+        }
+    }
+
+    @Override
+    public Chunk get(int index) {
+        int at = FIELDS * index;
+        return new Chunk(
+                offset(at),
+                (int) (fields[at] - offset(at)),
+                new UUID(fields[at + 1], fields[at + 2]),
+                fields[at + 3]);
+    }
+
+    @Override
+    public int size() {
+        return fields.length / FIELDS;
+    }
+
+    private long offset(int at) {
+        return at == 0 ? 0 : fields[at - FIELDS];
+    }
+}

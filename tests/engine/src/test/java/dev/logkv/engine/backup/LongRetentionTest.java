@@ -1,0 +1,136 @@
+package dev.logkv.engine.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Backup;
+import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.build.Effort;
+import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.tests.backup.MemoryBucket;
+import dev.logkv.tests.support.Interception;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests a continuous backup on its own thread, in a repository with many objects. With full effort,
+ * they are a week's.
+ */
+@Tag("slow")
+class LongRetentionTest {
+    private static final int FILES = Effort.of(50, 2_400);
+    private static final int CHUNKS = 250;
+    private static final int BYTES = 256 << 10;
+    private static final String GARBAGE = "000000000000-0-" + "0".repeat(32) + "-0.log";
+
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final Semaphore listingBegan = new Semaphore(0);
+    private final Semaphore listingMayEnd = new Semaphore(0);
+    private final Semaphore swept = new Semaphore(0);
+
+    @TempDir Path root;
+
+    @Test
+    void start_backsUpBeforeItLists_andCopiesTheLogDuringTheSweep() throws Exception {
+        Path store = root.resolve("store");
+        Backup plain = Backup.in(bucket.client());
+        try (LogKV db = LogKV.open(store)) {
+            plain.create(store);
+            db.put(new byte[1], new byte[1]);
+            db.compact();
+            plain.create(store);
+            addOldFiles();
+            assertThat(plain.list().damaged()).isEmpty();
+            bucket.objects.put(GARBAGE, new byte[1]);
+
+            try (ContinuousBackup backup = Backup.in(slowToList()).start(store)) {
+                listingBegan.acquire();
+                assertThat(backup.status().hasBackup()).isTrue();
+                db.put(new byte[2], new byte[2], Durability.SYNC);
+                while (backup.status().sequence() < db.stats().sequence()) {
+                    assertThat(backup.status().problem()).isEmpty();
+                    LockSupport.parkNanos(10_000_000);
+                }
+                listingMayEnd.release();
+                swept.acquire();
+            }
+        }
+
+        assertThat(bucket.objects).doesNotContainKey(GARBAGE);
+        try (LogKV restored = LogKV.open(plain.restore(root.resolve("restored")).store())) {
+            assertThat(restored.get(new byte[2])).hasSize(2);
+        }
+    }
+
+    /** These have no content, and exist only in listings. */
+    private static Stream<StoredFile> oldFiles() {
+        return IntStream.range(1_000, 1_000 + FILES)
+                .mapToObj(
+                        file ->
+                                new StoredFile(
+                                        RepositoryFiles.logName(file, 1),
+                                        CHUNKS * BYTES,
+                                        0,
+                                        IntStream.range(0, CHUNKS)
+                                                .mapToObj(
+                                                        i ->
+                                                                new Chunk(
+                                                                        i * (long) BYTES,
+                                                                        BYTES,
+                                                                        new UUID(file, i),
+                                                                        0))
+                                                .toList()));
+    }
+
+    private void addOldFiles() throws IOException {
+        try (var repository =
+                new Repository(
+                        new ObjectStore(bucket.client(), null, new ThreadScheduler("test-")),
+                        false)) {
+            repository.claim(found -> found);
+            repository.commit(
+                    repository.contents().backups().getFirst().withFiles(oldFiles().toList()));
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private BackupStorage slowToList() {
+        return Interception.of(
+                BackupStorage.class,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("list") && arguments[0].equals("")) {
+                        listingBegan.release();
+                        listingMayEnd.acquire();
+                        var visitor = (ObjLongConsumer<String>) arguments[1];
+                        oldFiles()
+                                .forEach(
+                                        file ->
+                                                file.objects()
+                                                        .forEach(
+                                                                name ->
+                                                                        visitor.accept(
+                                                                                name, BYTES)));
+                    } else if (method.getName().equals("delete")
+                            && ((List<?>) arguments[0]).contains(GARBAGE)) {
+                        swept.release();
+                        assertThat((List<String>) arguments[0])
+                                .allMatch(name -> RepositoryFiles.storeNumber(name) < 1_000);
+                    }
+                    synchronized (bucket) {
+                        return Interception.call(bucket.client(), method, arguments);
+                    }
+                });
+    }
+}
