@@ -27,6 +27,7 @@ import dev.logkv.cli.feed.ApplyCommand;
 import dev.logkv.cli.feed.ChangesCommand;
 import dev.logkv.cli.feed.WriteCommand;
 import dev.logkv.cli.migrate.MigrateCommand;
+import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.cli.option.PathConverter;
 import dev.logkv.cli.serve.ServeCommand;
 import dev.logkv.cli.shell.CompletionCommand;
@@ -150,7 +151,7 @@ public final class Commands implements CommandTree {
             if (argument.indexOf('\ufffd') >= 0) {
                 throw new IllegalArgumentException(
                         "the argument '"
-                                + Failures.withoutPassword(argument)
+                                + PasswordSource.hiddenInUrl(argument)
                                 + "' has characters that the locale cannot decode: use a UTF-8 locale"
                                 + " (LC_ALL=C.UTF-8), or --hex for keys and values");
             }

@@ -7,6 +7,8 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.OutputFailure;
+import dev.logkv.cli.option.PasswordSource;
+import dev.logkv.cli.option.Spelling;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -42,17 +45,12 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                         ? "help"
                         : name + " --help"; // commands have no name prefix in the shell
         say(
-                withoutPassword(
+                PasswordSource.hiddenInUrl(
                         failure instanceof UnmatchedArgumentException unmatched
                                 ? words(unmatched, command)
                                 : String.valueOf(failure.getMessage())));
         err().println("see '" + help + "'");
         return ExitCodes.USAGE;
-    }
-
-    /** Hides the user and the password of a URL in text that repeats an argument. */
-    static String withoutPassword(String text) {
-        return text.replaceFirst("(?s)://.*@", "://...@");
     }
 
     @Override
@@ -148,10 +146,23 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             boolean isCommand = !command.getSubcommands().isEmpty();
             return (isCommand ? "unknown command: " : "unexpected argument: ") + argument;
         }
-        List<String> similar = failure.getSuggestions();
+        List<String> similar =
+                Spelling.suggestion(argument.replaceFirst("(?s)=.*", ""), longOptions(command))
+                        .map(List::of)
+                        .orElseGet(failure::getSuggestions);
         return "unknown option: "
                 + argument
                 + (similar.isEmpty() ? "" : "; did you mean " + String.join(" or ", similar) + "?");
+    }
+
+    private static List<String> longOptions(CommandLine command) {
+        var spec = command.getCommandSpec();
+        return Stream.concat(
+                        spec.options().stream()
+                                .filter(option -> !option.hidden())
+                                .map(option -> option.longestName()),
+                        spec.negatedOptionsMap().keySet().stream())
+                .toList();
     }
 
     private static String words(IOException failure) {

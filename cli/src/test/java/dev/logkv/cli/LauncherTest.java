@@ -112,27 +112,20 @@ class LauncherTest {
     }
 
     @Test
-    void classPath_withRatis_isOnlyForNodes() throws Exception {
+    void classPath_withRatis_isOnlyForServers() throws Exception {
         String unsafe = "--sun-misc-unsafe-memory-access=allow";
-        create(temp.resolve("member/node/identity"), "");
-        for (String command :
-                List.of(
-                        "serve d --cluster-init",
-                        "serve --join=h:1 d",
-                        "serve d --cluster-peers h:1,i:1",
-                        "serve d --cluster-peers=h:1,i:1",
-                        "serve --port 1 MEMBER",
-                        "demo --cluster")) {
-            List<String> arguments = run(Map.of(), words(command));
+        for (String command : List.of("serve", "demo --cluster")) {
+            List<String> arguments = run(Map.of(), command.split(" "));
 
             assertThat(arguments).as(command).contains(unsafe);
-            assertThat(entries(arguments, "-cp")).containsExactlyInAnyOrderElementsOf(NODE_JARS);
+            assertThat(entries(arguments, "-cp")).containsAll(NODE_JARS);
             assertThat(modulePath(arguments))
                     .containsAll(JARS)
                     .doesNotContainAnyElementsOf(NODE_JARS);
         }
-        for (String command : List.of("serve d", "cluster status", "demo", "get MEMBER --join")) {
-            List<String> arguments = run(Map.of(), words(command));
+        for (String command :
+                List.of("cluster status", "compact --server=h:1", "demo", "get d --cluster")) {
+            List<String> arguments = run(Map.of(), command.split(" "));
 
             assertThat(arguments).as(command).doesNotContain(unsafe, "-cp");
             assertThat(modulePath(arguments)).doesNotContainAnyElementsOf(NODE_JARS);
@@ -140,17 +133,12 @@ class LauncherTest {
     }
 
     @Test
-    void luaAndNativeAccess_areOnlyForScripts() throws Exception {
-        String access = "--enable-native-access=ALL-UNNAMED";
-        List<String> with = run(Map.of(), "serve", "--scripts", "d");
-        List<String> without = run(Map.of(), "serve", "d");
+    void serve_whoseSettingsMayBeInAFile_getsLuaAndS3() throws Exception {
+        List<String> arguments = run(Map.of(), "serve");
 
-        assertThat(with).contains(access);
-        assertThat(entries(with, "-cp")).containsExactlyInAnyOrderElementsOf(SCRIPT_JARS);
-        assertThat(without).doesNotContain(access, "-cp");
-        assertThat(modulePath(with))
-                .isEqualTo(modulePath(without))
-                .doesNotContainAnyElementsOf(SCRIPT_JARS);
+        assertThat(arguments).contains("--enable-native-access=ALL-UNNAMED");
+        assertThat(entries(arguments, "-cp")).containsAll(SCRIPT_JARS).containsAll(STORAGE_JARS);
+        assertThat(modulePath(arguments)).doesNotContainAnyElementsOf(SCRIPT_JARS);
     }
 
     @Test
@@ -176,12 +164,6 @@ class LauncherTest {
         assertThat(entries(arguments, "-cp"))
                 .containsExactly("cli/target/launcher/lib/slf4j-api-2.jar");
         assertThat(modulePath(run(Map.of(), "serve", "d"))).doesNotContain(jedis);
-    }
-
-    private String[] words(String command) {
-        return Stream.of(command.split(" "))
-                .map(word -> word.replace("MEMBER", temp.resolve("member").toString()))
-                .toArray(String[]::new);
     }
 
     @Test
@@ -251,8 +233,8 @@ class LauncherTest {
                                         + STORAGE_JARS.get(1)));
 
         assertThat(run(Map.of(), "demo")).contains("logkv: compiling logkv-cli");
-        for (String command : List.of("serve d", "demo --cluster", "serve --scripts", "get a")) {
-            run(Map.of(), words(command));
+        for (String command : List.of("cluster status", "demo --cluster", "serve d", "get a")) {
+            run(Map.of(), command.split(" "));
         }
 
         assertThat(Files.readAllLines(checkout.resolve("calls")))

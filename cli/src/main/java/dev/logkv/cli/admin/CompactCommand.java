@@ -17,6 +17,7 @@ import dev.logkv.cli.option.BoundArguments;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.OptionalDirectory;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import java.io.IOException;
@@ -26,10 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.ParseResult;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compact",
         header = "Compact a store, a bucket or a range, and reclaim the space of dead data.",
-        modelTransformer = CompactCommand.OptionalDirectory.class,
+        modelTransformer = OptionalDirectory.class,
         description = {
             "Reclaims the space of overwritten, deleted and expired data, which"
                     + " rewrites much of the store. The store compacts automatically, so run"
@@ -159,16 +158,5 @@ public final class CompactCommand implements Callable<Integer> {
         }
         Bucket selected = bucket.existing(db);
         return listener -> db.compactRange(selected, range, listener);
-    }
-
-    /** Makes the directory optional, which it is for no other command. */
-    static final class OptionalDirectory implements IModelTransformer {
-        @Override
-        public CommandSpec transform(CommandSpec command) {
-            PositionalParamSpec directory = command.positionalParameters().getFirst();
-            command.remove(directory);
-            return command.add(
-                    PositionalParamSpec.builder(directory).arity("0..1").required(false).build());
-        }
     }
 }

@@ -4,7 +4,6 @@ import dev.logkv.cli.cluster.ClusterStatus;
 import dev.logkv.cli.cluster.Pace;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.DurationConverter;
-import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.client.BlockingClient;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.health.Diagnosis;
@@ -133,7 +132,10 @@ final class LocalCluster implements AutoCloseable {
                         start);
         var builder =
                 new ProcessBuilder(ChildJava.command(options, "dev.logkv.cli.Main", arguments));
-        builder.environment().remove(PasswordSource.VARIABLE);
+        // The settings of the user's own server, such as its backups, are not for these nodes.
+        builder.environment()
+                .keySet()
+                .removeIf(variable -> variable.matches("(?i)LOGKV_(?!DEBUG$).*"));
         Path log = directory.resolve(name + ".log");
         nodes.put(
                 address,

@@ -28,7 +28,7 @@ public final class PasswordSource {
     /** Like {@link #read(Path, Streams)}, with another environment variable. */
     public static @Nullable String read(@Nullable Path file, String variable, Streams streams)
             throws IOException {
-        return file != null ? ofFile(file, streams) : ofVariable(variable, System.getenv(variable));
+        return file != null ? ofFile(file, streams) : ofText(variable, System.getenv(variable));
     }
 
     /**
@@ -61,21 +61,26 @@ public final class PasswordSource {
 
     /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */
     public static @Nullable String ofVariable(@Nullable String value) {
-        return ofVariable(VARIABLE, value);
+        return ofText(VARIABLE, value);
     }
 
-    private static @Nullable String ofVariable(String variable, @Nullable String value) {
+    /** Hides the user and the password of a URL in text that repeats an argument. */
+    public static String hiddenInUrl(String text) {
+        return text.replaceFirst("(?s)://.*@", "://...@");
+    }
+
+    /** Checks a password that is given as text; messages call it {@code subject}. */
+    public static @Nullable String ofText(String subject, @Nullable String value) {
         if (value != null && value.isBlank()) {
             // Probably a secret that failed to load, so it must not mean "no password".
-            throw CommandFailure.usage(variable + " is empty; set a password, or unset it");
+            throw CommandFailure.usage(subject + " is empty; set a password, or unset it");
         }
         if (value != null && value.contains("\ufffd")) {
             throw CommandFailure.usage(
-                    variable
-                            + " has characters that the locale cannot decode; use a password file");
+                    subject + " has characters that the locale cannot decode; use a password file");
         }
         if (value != null && value.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
-            throw CommandFailure.usage(variable + " is larger than 16 KiB");
+            throw CommandFailure.usage(subject + " is larger than 16 KiB");
         }
         return value == null ? null : value.replaceFirst("[\r\n]+\\z", "");
     }

@@ -8,11 +8,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * Parses a size in bytes with an optional binary unit: {@code 0}, {@code 500M}, {@code 2G} or
- * {@code 2GiB}.
+ * {@code 2GiB}, and also Redis's {@code 2gb} and Kubernetes's {@code 2Gi}.
  */
 public final class SizeConverter implements ITypeConverter<Long> {
 
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([kmgt]?)(ib)?");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})\\s*([kmgt]?)(i|i?b)?");
     private static final String UNITS = "kmgt";
     private static final int BITS = 10;
 
@@ -24,6 +24,10 @@ public final class SizeConverter implements ITypeConverter<Long> {
                     "'" + text + "' is not a size; use 500M or 2G, which are MiB and GiB");
         }
         int unit = size.group(2).isEmpty() ? 0 : 1 + UNITS.indexOf(size.group(2));
-        return Long.parseLong(size.group(1)) << (unit * BITS);
+        long number = Long.parseLong(size.group(1));
+        if (number > Long.MAX_VALUE >> (unit * BITS)) {
+            throw new TypeConversionException("'" + text + "' is too large");
+        }
+        return number << (unit * BITS);
     }
 }

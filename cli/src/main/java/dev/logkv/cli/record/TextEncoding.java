@@ -14,7 +14,7 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /** Detects the character encoding of a file. */
-final class TextEncoding {
+public final class TextEncoding {
 
     /** In UTF-16 text of most scripts, at least one in this many bytes is zero. */
     private static final int ZEROS_MIN = 8;
@@ -22,7 +22,7 @@ final class TextEncoding {
     private TextEncoding() {}
 
     /** Returns the encoding that a byte order mark or a pattern of zero bytes shows, or null. */
-    static @Nullable Charset ofBeginning(byte[] start) {
+    public static @Nullable Charset ofBeginning(byte[] start) {
         int mark = start.length < Integer.BYTES ? 0 : ByteBuffer.wrap(start).getInt();
         if (mark == 0xfffe_0000 || mark == 0x0000_feff) {
             return mark < 0 ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_32BE;

@@ -63,32 +63,20 @@ final class NodeOptions {
                                 : PasswordSource.ofFile(given.joinPasswordFile, streams));
             }
         }
-        if (given.lostCluster != null) {
-            options.clusterRecover(given.lostCluster);
-        }
+        OptionValue.pass("--cluster-recover", given.lostCluster, options::clusterRecover);
         if (given.raftPort != null) {
             options.raftPort(NumberOption.checkedPort("--raft-port", given.raftPort, 1));
         }
-        if (given.host != null) {
-            options.advertise(given.host);
-        }
-        if (given.sentinelName != null) {
-            options.sentinelName(given.sentinelName);
-        }
+        OptionValue.pass("--advertise", given.host, options::advertise);
+        OptionValue.pass("--sentinel-name", given.sentinelName, options::sentinelName);
         addPolicy(given, options);
         addTls(given.certificates, given.key, given.authorities, options);
     }
 
     private static void addPolicy(NodeArguments given, ServerOptions.Builder options) {
-        if (given.zone != null) {
-            options.zone(given.zone);
-        }
-        if (given.electionTimeout != null) {
-            options.electionTimeout(given.electionTimeout);
-        }
-        if (given.repairAfter != null) {
-            options.repairAfter(given.repairAfter);
-        }
+        OptionValue.pass("--zone", given.zone, options::zone);
+        OptionValue.pass("--election-timeout", given.electionTimeout, options::electionTimeout);
+        OptionValue.pass("--repair-after", given.repairAfter, options::repairAfter);
     }
 
     private static void checkStart(NodeArguments given, boolean isMember) {

@@ -61,7 +61,7 @@ final class ServeArguments {
             names = "--verify-reads",
             negatable = true,
             description =
-                    "Verify checksums on every read, which is the default. Otherwise each part of a file is verified only on its first read.")
+                    "Verify checksums on every read. Otherwise each part of a file is verified only on its first read. Default: yes.")
     @Nullable Boolean verifyReads;
 
     @Option(
@@ -92,8 +92,11 @@ final class ServeArguments {
             paramLabel = "FILE",
             description =
                     "Require the password in this file, which has one line of UTF-8. Default: the"
-                            + " environment variable LOGKV_PASSWORD, or no password.")
+                            + " variable LOGKV_PASSWORD, 'password' in the configuration file, or none.")
     @Nullable Path passwordFile;
+
+    /** From the environment or the configuration file; there is no flag. */
+    @Nullable String password;
 
     @Option(
             names = "--acl-file",

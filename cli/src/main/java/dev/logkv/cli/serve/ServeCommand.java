@@ -1,14 +1,23 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.cli.command.CommandContext;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.config.Configuration;
+import dev.logkv.cli.config.SettingsReport;
+import dev.logkv.cli.option.OptionalDirectory;
 import dev.logkv.cli.option.StoreArguments;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -17,10 +26,12 @@ import picocli.CommandLine.Spec;
         name = "serve",
         header = "Serve a store to Redis clients.",
         sortOptions = false,
+        modelTransformer = OptionalDirectory.class,
         description = {
             "Creates the store if it does not exist. Runs until Ctrl-C or SIGTERM, then sends the"
                     + " pending replies, fsyncs the store and exits with 0. The log goes to standard"
                     + " error.",
+            "An option such as --max-disk 1G is also the variable LOGKV_MAX_DISK=1G, and the line 'max-disk 1G' in the file of --config. DIR is LOGKV_DIR or 'dir'. A flag overrides a variable, which overrides the file.",
             "Commands that only read, such as get, scan, stats and backup, work beside the server.",
             "With --cluster-peers, --cluster-init or --join, DIR becomes a node of a cluster, and"
                     + " keeps its host and"
@@ -34,6 +45,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  logkv serve data",
             "  logkv serve data --port 6380 --sync --http-port 9121",
+            "  logkv serve --config logkv.conf --check",
             "  logkv serve data --bind 0.0.0.0 --password-file password.txt",
             "  logkv serve data --backup s3://bucket/orders --restore-if-empty",
             "  LOGKV_JAVA_OPTIONS=-Xmx2g logkv serve data",
@@ -44,25 +56,61 @@ public final class ServeCommand implements Callable<Integer> {
 
     @ParentCommand private CommandContext context;
     @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "Read settings from this file, with a name and a value on each line. Default: the variable LOGKV_CONFIG, or none.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--check",
+            description =
+                    "Check the settings, print them with their origins, and exit without serving.")
+    private boolean checks;
+
     @Mixin private ServeArguments arguments;
     @Mixin private StoreArguments store;
 
     @Override
     public Integer call() throws Exception {
+        Configuration configuration =
+                Configuration.apply(spec.commandLine(), file, System.getenv(), context.streams());
+        if (!configuration.has("dir")) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "Missing required parameter: 'DIR'; or set LOGKV_DIR, or 'dir' in the file of --config");
+        }
+        arguments.password = configuration.password();
         try (var stop = new StopSignal()) {
-            return stop.exitWith(serve(stop));
+            return stop.exitWith(serve(configuration.report(), stop));
         }
     }
 
     /** Reports a failure itself, because after a signal the process ends when this returns. */
-    private int serve(StopSignal stop) throws Exception {
+    private int serve(SettingsReport report, StopSignal stop) throws Exception {
         try {
-            ServerRun.run(arguments, store, context, stop);
+            if (Files.isRegularFile(store.directory())) {
+                throw CommandFailure.unusable(
+                        store.directory()
+                                + " is not a directory; if it is a configuration file, give it with --config");
+            }
+            if (checks) {
+                ServerRun.check(arguments, store, context.streams());
+                report.lines().forEach(context.streams().out()::line);
+            } else {
+                ServerRun.run(arguments, store, report.origins(), context, stop);
+            }
             return ExitCodes.OK;
         } catch (IOException | RuntimeException e) {
             CommandLine command = spec.commandLine();
-            return command.getExecutionExceptionHandler()
-                    .handleExecutionException(e, command, command.getParseResult());
+            int exitCode =
+                    command.getExecutionExceptionHandler()
+                            .handleExecutionException(e, command, command.getParseResult());
+            report.originsOf(String.valueOf(e.getMessage()), exitCode == ExitCodes.USAGE)
+                    .forEach(context.streams()::say);
+            return exitCode;
         }
     }
 }

@@ -13,6 +13,7 @@ import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -53,9 +54,25 @@ final class ServerRun {
         this.stop = stop;
     }
 
-    /** Returns when the server has stopped and the store is closed. */
+    /** Checks the settings and reads the files that they name, but changes nothing. */
+    static void check(ServeArguments given, StoreArguments store, Streams streams)
+            throws IOException {
+        var _ =
+                ServerSettings.of(
+                        given, ClusterProvider.isMember(store.directory()), streams, streams::say);
+    }
+
+    /**
+     * Returns when the server has stopped and the store is closed.
+     *
+     * @param origins those of the settings that are not on the command line
+     */
     static void run(
-            ServeArguments given, StoreArguments store, CommandContext context, StopSignal stop)
+            ServeArguments given,
+            StoreArguments store,
+            List<String> origins,
+            CommandContext context,
+            StopSignal stop)
             throws IOException {
         ServerLog.install(context.isDebug());
         boolean isMember = ClusterProvider.isMember(store.directory());
@@ -64,6 +81,7 @@ final class ServerRun {
         }
         ServerSettings settings =
                 ServerSettings.of(given, isMember, context.streams(), ServerLog::warn);
+        origins.forEach(ServerLog::info);
         if (given.backup.restores) {
             StartupRestore.run(
                     given.backup.repository().orElseThrow(), store.directory(), given.node);

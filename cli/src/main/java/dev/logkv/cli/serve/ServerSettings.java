@@ -47,7 +47,10 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             ServeArguments given, boolean isMember, Streams streams, Consumer<String> warnings)
             throws IOException {
         InetAddress bind = given.bind == null ? null : resolve(given.bind);
-        String password = PasswordSource.read(given.passwordFile, streams);
+        String password =
+                given.passwordFile == null
+                        ? given.password
+                        : PasswordSource.ofFile(given.passwordFile, streams);
         if (bind != null
                 && !bind.isLoopbackAddress()
                 && password == null
@@ -61,32 +64,18 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         ServerOptions.Builder options =
                 ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
         given.compression.given().ifPresent(options::compression);
-        options.diskBytesMax(given.diskBytesMax).evictionPolicy(given.evictionPolicy);
-        if (given.verifyReads != null) {
-            options.verifyReads(given.verifyReads);
-        }
-        if (given.scrubBytesPerSecond != null) {
-            options.scrubBytesPerSecond(given.scrubBytesPerSecond);
-        }
+        OptionValue.pass("--max-disk", given.diskBytesMax, options::diskBytesMax);
+        OptionValue.pass("--maxmemory-policy", given.evictionPolicy, options::evictionPolicy);
+        OptionValue.pass("--verify-reads", given.verifyReads, options::verifyReads);
+        OptionValue.pass("--scrub-rate", given.scrubBytesPerSecond, options::scrubBytesPerSecond);
         if (bind != null) {
             options.bind(bind);
         }
         if (given.port != null) {
             options.port(NumberOption.checkedPort("--port", given.port, 0));
         }
-        try {
-            if (given.ioThreads != null) {
-                options.ioThreads(given.ioThreads);
-            }
-            if (given.shardThreads != null) {
-                options.shardThreads(given.shardThreads);
-            }
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.usage(
-                    String.valueOf(e.getMessage())
-                            .replace("ioThreads", "--io-threads")
-                            .replace("shardThreads", "--shard-threads"));
-        }
+        OptionValue.pass("--io-threads", given.ioThreads, options::ioThreads);
+        OptionValue.pass("--shard-threads", given.shardThreads, options::shardThreads);
         if (password != null) {
             options.password(password);
         }
@@ -102,17 +91,18 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         } else if (!given.httpHosts.isEmpty()) {
             throw CommandFailure.usage("--http-host needs --http-port");
         }
-        try {
-            options.notifyKeyspaceEvents(given.notifications);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.usage("--notify-keyspace-events: " + e.getMessage());
-        }
+        OptionValue.pass(
+                "--notify-keyspace-events", given.notifications, options::notifyKeyspaceEvents);
         options.shutdownCommand(true);
         given.backup
                 .repository()
                 .ifPresent(repository -> options.backup(repository, given.backup.policy()));
         addScripts(given.scripts, options);
         NodeOptions.add(given.node, bind, isMember, password, streams, options);
+        if (given.backup.restores && given.node.foundsOrJoins() && !given.node.founds) {
+            throw CommandFailure.usage(
+                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-init, on the first node");
+        }
         String protection =
                 (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
                         + (password != null ? ", password" : aclFile == null ? ", no password" : "")
@@ -130,9 +120,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
             throw CommandFailure.usage("--script-time and --script-memory need --scripts");
         }
         options.scripts(given.enabled);
-        if (given.timeMax != null) {
-            options.scriptTimeMax(given.timeMax);
-        }
+        OptionValue.pass("--script-time", given.timeMax, options::scriptTimeMax);
         if (given.bytesMax != null) {
             if (given.bytesMax < 1 << 20 || given.bytesMax > 2L << 30) {
                 throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
@@ -142,9 +130,7 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
     }
 
     private static void addSockets(ServeArguments given, ServerOptions.Builder options) {
-        if (given.keepAliveSeconds != null) {
-            options.tcpKeepAliveSeconds(given.keepAliveSeconds);
-        }
+        OptionValue.pass("--tcp-keepalive", given.keepAliveSeconds, options::tcpKeepAliveSeconds);
         if (given.unixSocket != null) {
             String mode = Objects.requireNonNullElse(given.unixSocketMode, "600");
             if (!mode.matches("0?[0-7]{3}")) {

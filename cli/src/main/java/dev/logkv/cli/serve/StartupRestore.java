@@ -25,10 +25,6 @@ final class StartupRestore implements ProgressListener {
     private StartupRestore() {}
 
     static void run(Backup given, Path directory, NodeArguments node) {
-        if (node.foundsOrJoins() && !node.founds) {
-            throw CommandFailure.usage(
-                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-init, on the first node");
-        }
         if (!NodeLayout.shards(directory).isEmpty() || ClusterProvider.isMember(directory)) {
             return;
         }

@@ -1,0 +1,192 @@
+package dev.logkv.cli.config;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PasswordSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The effective settings of a command. A flag overrides a variable, which overrides the file. Only
+ * the value that takes effect is checked, by the parser of the flags.
+ */
+public final class Configuration {
+
+    private static final String PASSWORD_FILE = "password-file";
+
+    private final CommandLine command;
+    private final Schema schema;
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private @Nullable String password;
+
+    private Configuration(CommandLine command) {
+        this.command = command;
+        schema = new Schema(command.getCommandSpec());
+    }
+
+    /**
+     * Sets those options of a parsed command that it has no flag for.
+     *
+     * @param file null for the one that the environment names, if any
+     */
+    public static Configuration apply(
+            CommandLine command,
+            @Nullable Path file,
+            Map<String, String> environment,
+            Streams streams)
+            throws IOException {
+        var configuration = new Configuration(command);
+        configuration.collect(file, environment, streams);
+        configuration.choosePassword();
+        configuration.assign();
+        return configuration;
+    }
+
+    /** Returns whether any source has a setting. */
+    public boolean has(String name) {
+        return settings.containsKey(name);
+    }
+
+    /** Returns the password, unless there is none or a password file overrides it. */
+    public @Nullable String password() {
+        return password;
+    }
+
+    public SettingsReport report() {
+        return new SettingsReport(schema, settings);
+    }
+
+    private void collect(@Nullable Path file, Map<String, String> environment, Streams streams)
+            throws IOException {
+        Map<String, Setting> flags = flags();
+        Set<String> flagNames = new HashSet<>(flags.keySet());
+        String named = environment.getOrDefault(Variables.CONFIG, "").strip();
+        if (file != null) {
+            flagNames.add("config");
+            settings.putAll(ConfigFile.read(new InputFile(file), schema, streams));
+        } else if (!named.isEmpty()) {
+            settings.putAll(ConfigFile.read(existingFile(named), schema, streams));
+        }
+        var variables = new Variables(environment, schema);
+        variables.checkNames(flagNames, streams::say);
+        settings.putAll(variables.settings());
+        settings.putAll(flags);
+    }
+
+    private static InputFile existingFile(String name) throws IOException {
+        try {
+            var file = new InputFile(Path.of(name));
+            file.bytes();
+            return file;
+        } catch (CommandFailure | IllegalArgumentException e) {
+            throw CommandFailure.badInput(Variables.CONFIG + ": " + e.getMessage());
+        }
+    }
+
+    private Map<String, Setting> flags() {
+        Map<String, Setting> flags = new HashMap<>();
+        schema.arguments()
+                .forEach(
+                        (name, argument) -> {
+                            boolean isOn = Boolean.TRUE.equals(argument.getValue());
+                            // An inherited switch may precede the command's name.
+                            if (!argument.originalStringValues().isEmpty()
+                                    || (argument.inherited() && isOn)) {
+                                List<String> values =
+                                        schema.isSwitch(name)
+                                                ? List.of(isOn ? Schema.YES : Schema.NO)
+                                                : List.copyOf(argument.originalStringValues());
+                                flags.put(
+                                        name,
+                                        new Setting(
+                                                name,
+                                                values,
+                                                Setting.Source.FLAG,
+                                                "the command line"));
+                            }
+                        });
+        return flags;
+    }
+
+    /** The password and its file are one setting. Within one source, the file takes precedence. */
+    private void choosePassword() {
+        Setting text = settings.get(Schema.PASSWORD);
+        Setting file = settings.get(PASSWORD_FILE);
+        if (text == null || (file != null && file.source().compareTo(text.source()) >= 0)) {
+            settings.remove(Schema.PASSWORD);
+        } else {
+            settings.remove(PASSWORD_FILE);
+            String subject =
+                    text.source() == Setting.Source.FILE
+                            ? text.origin() + ": the password"
+                            : text.origin();
+            password = PasswordSource.ofText(subject, text.values().getFirst());
+        }
+    }
+
+    /** Each use of the parser resets all options, so their values are collected first. */
+    private void assign() {
+        var values = new IdentityHashMap<ArgSpec, @Nullable Object>();
+        command.getCommandSpec()
+                .args()
+                .forEach(argument -> values.put(argument, argument.getValue()));
+        schema.arguments()
+                .forEach(
+                        (name, argument) -> {
+                            Setting setting = settings.get(name);
+                            if (setting != null && setting.source() != Setting.Source.FLAG) {
+                                values.put(argument, convert(setting, argument));
+                            }
+                        });
+        values.forEach(ArgSpec::setValue);
+    }
+
+    private Object convert(Setting setting, ArgSpec argument) {
+        String text = String.join(" ", setting.values());
+        if (text.contains("\ufffd")) {
+            throw invalid(
+                    setting, "the locale cannot decode it; use a UTF-8 locale (LC_ALL=C.UTF-8)");
+        }
+        if (schema.isSwitch(setting.name())) {
+            if (!text.equals(Schema.YES) && !text.equals(Schema.NO)) {
+                throw invalid(setting, "'" + text + "' is neither yes nor no");
+            }
+            return text.equals(Schema.YES);
+        }
+        try {
+            command.parseArgs(
+                    argument instanceof OptionSpec option
+                            ? setting.values().stream()
+                                    .map(value -> option.longestName() + "=" + value)
+                                    .toArray(String[]::new)
+                            : new String[] {"--", text});
+            return argument.getValue();
+        } catch (ParameterException e) {
+            throw invalid(
+                    setting,
+                    String.valueOf(e.getMessage()).replaceFirst("^Invalid value for [^:]*: ", ""));
+        }
+    }
+
+    private static CommandFailure invalid(Setting setting, String problem) {
+        return CommandFailure.usage(
+                "%s: invalid value for %s: %s"
+                        .formatted(
+                                setting.origin(),
+                                setting.name(),
+                                PasswordSource.hiddenInUrl(problem)));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.logkv.cli.config;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The settings that a command has: its parameters, its options and the password. */
+final class Schema {
+
+    /** Has no flag, because other users can see the arguments of a process. */
+    static final String PASSWORD = "password";
+
+    static final String YES = "yes";
+    static final String NO = "no";
+
+    /** Options that say where the settings are, or what to do with them. */
+    private static final Set<String> NO_SETTINGS = Set.of("help", "config", "check");
+
+    private static final String NEGATION = "no-";
+
+    private final Map<String, ArgSpec> arguments = new LinkedHashMap<>();
+
+    Schema(CommandSpec command) {
+        command.positionalParameters().forEach(it -> arguments.put(name(it.paramLabel()), it));
+        command.options().forEach(it -> arguments.put(name(it.longestName()), it));
+        arguments.keySet().removeAll(NO_SETTINGS);
+    }
+
+    /**
+     * Returns the standard form of a name: {@code max-disk} for {@code MAX_DISK} or {@code
+     * --max-disk}.
+     */
+    static String name(String written) {
+        return written.replaceFirst("^--", "").replace('_', '-').toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns all but the password by name, in the order of the help. */
+    Map<String, ArgSpec> arguments() {
+        return arguments;
+    }
+
+    Set<String> names() {
+        var names = new LinkedHashSet<>(arguments.keySet());
+        names.add(PASSWORD);
+        return names;
+    }
+
+    boolean has(String name) {
+        return name.equals(PASSWORD) || arguments.containsKey(positive(name));
+    }
+
+    boolean isSwitch(String name) {
+        return arguments.get(positive(name)) instanceof OptionSpec option
+                && option.typeInfo().isBoolean();
+    }
+
+    boolean isRepeatable(String name) {
+        return arguments.get(name) instanceof OptionSpec option && option.isMultiValue();
+    }
+
+    /**
+     * Splits a list and standardizes a switch. Any other text is left to be checked when it is
+     * used.
+     */
+    Setting setting(String name, String text, Setting.Source source, String origin) {
+        boolean isNegated = !positive(name).equals(name);
+        List<String> values = List.of(text);
+        if (isRepeatable(name)) {
+            values = List.of(text.split("[,\\s]+"));
+        } else if (isSwitch(name)) {
+            values =
+                    List.of(
+                            switch (text.toLowerCase(Locale.ROOT)) {
+                                case YES, "true", "on", "1" -> isNegated ? NO : YES;
+                                case NO, "false", "off", "0" -> isNegated ? YES : NO;
+                                default -> text;
+                            });
+        }
+        return new Setting(positive(name), values, source, origin);
+    }
+
+    private String positive(String name) {
+        String rest = name.startsWith(NEGATION) ? name.substring(NEGATION.length()) : name;
+        return arguments.get(rest) instanceof OptionSpec option && option.negatable() ? rest : name;
+    }
+}
