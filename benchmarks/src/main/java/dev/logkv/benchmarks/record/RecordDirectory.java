@@ -42,12 +42,15 @@ record RecordDirectory(Path path) {
         return read(outcomeFile(part), Outcome.class);
     }
 
-    /** Stores a part's outcome, and the charts among its output. */
+    /** Stores a part's outcome, and its charts. */
     void store(Part part, Outcome outcome, Path output) throws IOException {
         try (DirectoryStream<Path> charts = Files.newDirectoryStream(output, "*.svg")) {
             for (Path chart : charts) {
                 write(path.resolve(chart.getFileName()), Files.readString(chart));
             }
+        }
+        if (part.name().equals(HeadlineChart.PART)) {
+            write(path.resolve(HeadlineChart.FILE), new HeadlineChart(outcome.results()).svg());
         }
         write(outcomeFile(part), Json.LINES.writeValueAsString(outcome) + "\n");
     }

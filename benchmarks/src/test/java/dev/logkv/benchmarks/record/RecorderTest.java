@@ -69,6 +69,7 @@ class RecorderTest {
                 .doesNotContain("Incomplete");
         assertThat(path.resolve("results/shapes.json")).content().contains("\"logkv-lz4\":{}");
         assertThat(path.resolve("chart.svg")).hasContent("<svg/>");
+        assertThat(path.resolve(HeadlineChart.FILE)).exists();
     }
 
     @Test
