@@ -1,0 +1,96 @@
+package dev.logkv.cli.manual;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import dev.logkv.build.ChildJvm;
+import dev.logkv.cli.Main;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A shell as a tutorial's first block leaves it. Closing it kills all that it has started. */
+final class Terminal implements AutoCloseable {
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final String PROMPT = "-- the command has ended --";
+
+    /** Ends a tutorial's loop that waits for something that never happens. */
+    private static final int SECONDS_MAX = 180;
+
+    private final Path bin;
+    private final Process shell;
+
+    /**
+     * Without {@code realRedis}, a LogKV server and a small client stand in for Redis's programs.
+     */
+    Terminal(Path directory, Path examples, boolean realRedis) throws IOException {
+        bin = Files.createDirectory(directory.resolve("bin"));
+        Path jdk = Path.of(System.getProperty("java.home"), "bin");
+        install("logkv", jvm(Main.class));
+        install("java", quoted(jdk + "/java") + " -XX:TieredStopAtLevel=1");
+        install(
+                "javac",
+                quoted(jdk + "/javac")
+                        + " -J-XX:TieredStopAtLevel=1 -Xlint:all,-path,-classfile -Werror");
+        if (realRedis) {
+            install(
+                    "redis-cli",
+                    "env PATH=" + quoted(System.getenv("PATH")) + " redis-cli --no-raw");
+        } else {
+            install("redis-cli", jvm(RedisCliStandIn.class));
+            install("redis-server", "logkv serve redis-data");
+        }
+        var builder = new ProcessBuilder("sh").directory(directory.toFile());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.startsWith("LOGKV_"));
+        environment.put("PATH", bin + ":" + System.getenv("PATH"));
+        environment.put("CLASSPATH", CLASS_PATH + ":.");
+        environment.put("EXAMPLES", examples.toString());
+        shell = builder.redirectError(directory.resolve("stderr.log").toFile()).start();
+        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS).execute(this::close);
+    }
+
+    /** Runs a command, and returns its standard output. */
+    String type(String command) throws IOException {
+        shell.outputWriter(UTF_8).append(command + "\necho '" + PROMPT + "'\n").flush();
+        var output = new StringBuilder();
+        for (String line; (line = shell.inputReader(UTF_8).readLine()) != null; ) {
+            if (line.equals(PROMPT)) {
+                return output.toString();
+            }
+            output.append(line.stripTrailing()).append('\n');
+        }
+        return output + "the shell has exited or timed out";
+    }
+
+    @Override
+    public void close() {
+        if (shell.isAlive()) {
+            shell.descendants().forEach(ProcessHandle::destroyForcibly);
+            shell.toHandle().destroyForcibly();
+            shell.onExit().join();
+        }
+    }
+
+    private void install(String name, String command) throws IOException {
+        Path script =
+                Files.writeString(bin.resolve(name), "#!/bin/sh\nexec " + command + " \"$@\"\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static String jvm(Class<?> main) {
+        var options = List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow");
+        return ChildJvm.command(CLASS_PATH, main, options).stream()
+                .map(Terminal::quoted)
+                .collect(joining(" "));
+    }
+
+    private static String quoted(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+}
