@@ -84,7 +84,13 @@ final class Terminal implements AutoCloseable {
     }
 
     private static String jvm(Class<?> main) {
-        var options = List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow");
+        // Verifying classes is much of the time of such short runs.
+        var options =
+                List.of(
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
+                        "-Xmx256m",
+                        "--sun-misc-unsafe-memory-access=allow");
         return ChildJvm.command(CLASS_PATH, main, options).stream()
                 .map(Terminal::quoted)
                 .collect(joining(" "));
