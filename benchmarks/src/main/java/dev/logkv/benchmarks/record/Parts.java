@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely and the whole takes under an hour.
+ * filled completely and the whole takes under an hour and a half.
  */
 final class Parts {
 
@@ -21,9 +21,6 @@ final class Parts {
             "--entries 2000 --operations 2000 --rounds 1 --warm-up 0 --seconds 0.2 --rest 0";
 
     private static final String RATES_TRIAL = "--keys 1000 --rounds 1 --warm-up-rounds 0";
-
-    /** Three JVMs on two cores would spend much of a short run in the optimizing compiler. */
-    private static final String NODE_OPTIONS = " --java-options -XX:TieredStopAtLevel=1";
 
     static final List<Part> ALL =
             List.of(
@@ -134,10 +131,10 @@ final class Parts {
                     new Part(
                             "shapes",
                             "Application shapes",
-                            200,
+                            420,
                             List.of(),
-                            "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,500000 --warm-up 0.3"
-                                    + " --cpu-seconds 1 --workloads shapes",
+                            "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,500000 --warm-up 2"
+                                    + " --cpu-seconds 2 --workloads shapes",
                             SUITE_TRIAL + " --steps 20,100",
                             """
                             A shape is an application's access pattern, written as one
@@ -175,6 +172,25 @@ final class Parts {
                             retries, and then checks every job. Each of three rounds has a new
                             server."""),
                     new Part(
+                            "server-leaderboard",
+                            "Server: leaderboard",
+                            65,
+                            List.of(LAUNCHER, REDIS),
+                            "server leaderboard --rounds 3",
+                            "--members 1000 --operations 1600 --rounds 1 --warm-up-rounds 0",
+                            "An operation is `ZINCRBY` and `ZREVRANK` of one of a million members."),
+                    new Part(
+                            "server-cold",
+                            "Server: beside Kvrocks, beyond memory",
+                            900,
+                            List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
+                            "server beyond-memory --rounds 3 --seconds 2.5 --rest 36",
+                            "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
+                            """
+                            The values take three times each server's 512 MiB of memory, page
+                            cache included. The servers take turns, and another client reads
+                            a hot key meanwhile."""),
+                    new Part(
                             "server-large",
                             "Server: more data than memory",
                             215,
@@ -188,23 +204,22 @@ final class Parts {
                     new Part(
                             "cluster-rates",
                             "Cluster: beside etcd",
-                            125,
+                            230,
                             List.of(LAUNCHER, ETCD),
-                            "cluster rates --keys 20000 --seconds 1.5 --warm-up-rounds 2"
-                                    + NODE_OPTIONS,
+                            "cluster rates --keys 20000 --seconds 1.5 --warm-up-rounds 7",
                             RATES_TRIAL + " --seconds 0.1",
                             """
                             Three nodes with one shard and three members of etcd take turns,
                             on loopback and one disk. Both fsync on a majority before they
-                            acknowledge a write, and reads are linearizable. The nodes run
-                            without the optimizing compiler, which is not the launcher's
-                            default."""),
+                            acknowledge a write, and reads are linearizable. Three JVMs on two
+                            cores need the long warm-up. Until then, a single client's writes
+                            are several times slower."""),
                     new Part(
                             "cluster-failover",
                             "Cluster: failover",
                             45,
                             List.of(LAUNCHER),
-                            "cluster failover --rounds 3" + NODE_OPTIONS,
+                            "cluster failover --rounds 3",
                             "--rounds 1 --seconds 0.2",
                             """
                             The longest wait of a writing client after a signal to the leader

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "record",
         showDefaultValues = true,
-        description = "The record that docs/benchmarks.md cites. Takes about an hour.")
+        description = "The record that docs/benchmarks.md cites. Takes over an hour.")
 public final class RecordCommand implements Callable<Integer> {
 
     /** A part that takes this multiple of its estimate, and the margin, counts as hung. */
