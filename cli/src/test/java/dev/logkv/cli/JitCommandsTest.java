@@ -21,12 +21,12 @@ class JitCommandsTest {
         for (String command : commands) {
             String[] words = command.split(" |::", -1);
             if (words[1].endsWith(".*")) {
-                assertThat(
-                                getClass()
-                                        .getResource(
-                                                "/" + words[1].replace(".*", "").replace('.', '/')))
-                        .as(command)
-                        .isNotNull();
+                String name = words[1].replace(".*", "");
+                if (!Object.class.getModule().getPackages().contains(name)) {
+                    assertThat(getClass().getResource("/" + name.replace('.', '/')))
+                            .as(command)
+                            .isNotNull();
+                }
                 continue;
             }
             Class<?> type = Class.forName(words[1], false, getClass().getClassLoader());
