@@ -12,7 +12,7 @@
 
     <artifactId>logkv-distribution</artifactId>
     <name>LogKV distribution</name>
-    <description>The logkv command as an archive and as a Debian package.</description>
+    <description>The logkv command as archives, with and without a Java runtime, and as a Debian package.</description>
 
     <properties>
         <!-- Not published to Maven repositories. -->
@@ -21,6 +21,7 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
 
         <unpacked>${project.build.directory}/logkv-${project.version}/logkv-${project.version}</unpacked>
+        <architecture>${os.arch}</architecture>
     </properties>
 
     <dependencies>
@@ -183,4 +184,73 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>x64</id>
+            <activation>
+                <os>
+                    <arch>amd64</arch>
+                </os>
+            </activation>
+            <properties>
+                <architecture>x64</architecture>
+            </properties>
+        </profile>
+        <!-- The archive with a runtime, which is linked from the JDK that runs Maven. -->
+        <profile>
+            <id>runtime-archive</id>
+            <activation>
+                <os>
+                    <name>linux</name>
+                </os>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>link-runtime</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>sh</executable>
+                                    <arguments>
+                                        <argument>src/link-runtime.sh</argument>
+                                        <argument>${java.home}</argument>
+                                        <argument>${project.build.directory}/runtime</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-assembly-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>runtime-archive</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>single</goal>
+                                </goals>
+                                <configuration>
+                                    <finalName>logkv-${project.version}-linux-${architecture}</finalName>
+                                    <appendAssemblyId>false</appendAssemblyId>
+                                    <attach>false</attach>
+                                    <descriptors>
+                                        <descriptor>src/main/assembly/runtime-archive.xml</descriptor>
+                                    </descriptors>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -11,6 +11,11 @@ case ${XDG_CACHE_HOME:-} in
 /*) state=$XDG_CACHE_HOME/logkv/${project.version} ;;
 *) state=${HOME:-/nonexistent}/.cache/logkv/${project.version} ;;
 esac
+# A bundled runtime takes precedence over JAVA_HOME, which is usually set for other programs.
+if [ -x "$root/runtime/bin/java" ]; then
+    export JAVA_HOME="$root/runtime"
+    state=$state-bundled
+fi
 [ -d "$state" ] || (umask 077 && mkdir -p "$state") 2>/dev/null || :
 # Must be owned by this user, since write access to it controls which JVM runs.
 { [ -O "$state" ] && [ -w "$state" ]; } || state=

@@ -40,6 +40,7 @@ final class ManPage {
                 .B JAVA_HOME
                 The Java runtime to use, if it is version 25 or newer.
                 If it is not set, logkv searches for one.
+                An archive with its own runtime ignores it.
                 .TP
                 .B LOGKV_DEBUG
                 If 1, errors are printed with a stack trace.

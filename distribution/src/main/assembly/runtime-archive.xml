@@ -1,0 +1,36 @@
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
+          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+          xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
+    <id>runtime-archive</id>
+    <formats>
+        <format>tar.gz</format>
+    </formats>
+    <baseDirectory>logkv-${project.version}</baseDirectory>
+    <componentDescriptors>
+        <componentDescriptor>command.xml</componentDescriptor>
+    </componentDescriptors>
+    <fileSets>
+        <fileSet>
+            <directory>${project.build.directory}/runtime</directory>
+            <outputDirectory>runtime</outputDirectory>
+            <excludes>
+                <exclude>bin/*</exclude>
+                <exclude>lib/jexec</exclude>
+                <exclude>lib/jspawnhelper</exclude>
+            </excludes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <fileSet>
+            <directory>${project.build.directory}/runtime</directory>
+            <outputDirectory>runtime</outputDirectory>
+            <includes>
+                <include>bin/*</include>
+                <include>lib/jexec</include>
+                <include>lib/jspawnhelper</include>
+            </includes>
+            <fileMode>0755</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+    </fileSets>
+</assembly>
