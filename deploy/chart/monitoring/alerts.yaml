@@ -1,0 +1,122 @@
+# Prometheus rules for the jobs that have "logkv" in their name. Each cluster needs a job of its own.
+groups:
+  - name: logkv
+    rules:
+      - alert: LogKVDown
+        expr: up{job=~".*logkv.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          description: Read its log. A new node keeps its ports closed until it has joined.
+
+      - alert: LogKVRestarting
+        expr: changes(process_start_time_seconds{job=~".*logkv.*"}[30m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps restarting."
+          description: Read its log, and check its memory limit.
+
+      - alert: LogKVReadOnly
+        expr: logkv_writable{job=~".*logkv.*"} == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A store of {{ $labels.instance }} is read-only after a failed write."
+          description: Check the disk, and restart the server.
+
+      - alert: LogKVCorruption
+        expr: logkv_corrupt_files{job=~".*logkv.*"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a corrupt file."
+          description: Restore or repair the store. A node replaces its replica by itself.
+
+      - alert: LogKVDiskFull
+        expr: min by (job, instance) (logkv_server_headroom_bytes{job=~".*logkv.*"}) <= 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes, because its disk is full."
+          description: Add space, or delete data.
+
+      - alert: LogKVDiskLow
+        expr: >-
+          min by (job, instance) (logkv_server_headroom_bytes{job=~".*logkv.*"})
+          < sum by (job, instance) (logkv_disk_bytes{job=~".*logkv.*"}) / 4
+          unless on (job, instance) logkv_server_max_disk_bytes{job=~".*logkv.*"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can grow by less than a quarter."
+          description: Add space, or delete data.
+
+      - alert: LogKVWritesRefused
+        expr: rate(logkv_server_errors_total{job=~".*logkv.*",code=~"DISKFULL|OOM"}[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps replying {{ $labels.code }}."
+          description: Check its disk, its disk bound and the size of the requests.
+
+      - alert: LogKVWritesStalled
+        expr: sum by (job, instance) (rate(logkv_stalls_seconds_sum{job=~".*logkv.*",cause!="lock"}[5m])) > 0.25
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes to {{ $labels.instance }} wait for flushes or compactions."
+          description: Write less, or use a faster disk.
+
+      - alert: LogKVTaskFailing
+        expr: rate(logkv_task_failures_total{job=~".*logkv.*"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A flush or another background task of {{ $labels.instance }} keeps failing."
+          description: Its log gives the reason.
+
+      - alert: LogKVConnectionsRejected
+        expr: rate(logkv_server_rejected_connections_total{job=~".*logkv.*"}[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejects connections."
+          description: Look for a leak in the clients, or raise --max-clients.
+
+      - alert: LogKVBackupFailing
+        expr: logkv_server_backup_warnings{job=~".*logkv.*"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup of {{ $labels.instance }} fails or lags."
+          description: INFO persistence gives the reason.
+
+      - alert: LogKVCertificateExpiring
+        expr: logkv_server_certificate_expiry_timestamp_seconds{job=~".*logkv.*"} - time() < 7 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.role }} certificate of {{ $labels.instance }} has less than a week left."
+          description: Replace its files, which the server reloads.
+
+      - alert: LogKVNoLeader
+        expr: min by (job) (logkv_cluster_leaderless_shards{job=~".*logkv.*"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A shard of {{ $labels.job }} has no leader."
+          description: Start the nodes that 'logkv cluster status' reports as unreachable.
+
+      - alert: LogKVDegraded
+        expr: max by (job, kind) (logkv_cluster_warnings{job=~".*logkv.*"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster {{ $labels.job }} has a warning of the kind {{ $labels.kind }}."
+          description: Stop no node, and run 'logkv cluster status'.
+
+      - alert: LogKVFrequentElections
+        expr: max by (job, shard) (changes(logkv_cluster_term{job=~".*logkv.*"}[10m])) > 3
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.job }} keeps electing leaders."
+          description: Check the disks, the network and CPU limits, or raise --election-timeout.

@@ -1,0 +1,15 @@
+#!/bin/sh
+# Restores into an empty volume, once. The arguments are those of 'logkv restore', without its target.
+set -eu
+if [ -e "$LOGKV_DIR" ]; then
+    [ "$(cat /data/restored 2>/dev/null)" != "$*" ] || exit 0
+    echo "nothing was restored, because this volume has a store: delete its claim, or clear restore.from" >&2
+    exit 2
+fi
+
+rm -rf /data/restoring
+logkv restore "$@" /data/restoring
+printf '%s\n' "$*" >/data/restored
+sync /data/restored /data
+mv /data/restoring "$LOGKV_DIR"
+sync /data

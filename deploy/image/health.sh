@@ -1,0 +1,23 @@
+#!/bin/sh
+# logkv-health [ready|leader]: succeeds if the container's server answers that health check with 200.
+# It reads the server's variables, because the HTTP port needs the password and may need TLS.
+set -eu
+path=/health${1:+/$1}
+
+case ${LOGKV_BIND:-0.0.0.0} in
+0.0.0.0 | ::) host=127.0.0.1 ;;
+*:*) host=[$LOGKV_BIND] ;;
+*) host=$LOGKV_BIND ;;
+esac
+
+password=${LOGKV_PASSWORD:-}
+[ -z "${LOGKV_PASSWORD_FILE:-}" ] || password=$(tr -d '\r\n' <"$LOGKV_PASSWORD_FILE")
+
+set -- "http${LOGKV_TLS_CERT:+s}://$host:$LOGKV_HTTP_PORT$path"
+[ -z "${LOGKV_TLS_CA:-}" ] || set -- --cert "$LOGKV_TLS_CERT" --key "$LOGKV_TLS_KEY" "$@"
+
+# The pipe keeps the password out of the process list. The server's certificate is not verified: the
+# request stays in the container, and the certificate need not name this address.
+printf 'Authorization: Basic %s\n' "$(printf 'default:%s' "$password" | base64 -w 0)" |
+    curl --silent --show-error --fail-with-body --max-time 5 --noproxy '*' --insecure \
+        --header 'Host: localhost' --header @- "$@"
