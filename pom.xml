@@ -52,7 +52,7 @@
     </modules>
 
     <properties>
-        <!-- The version of all modules. Keep the README in sync. -->
+        <!-- The version of all modules. Change it with .ci/version.sh. -->
         <revision>0.3.0-SNAPSHOT</revision>
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
@@ -641,7 +641,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Adds what a public Maven repository requires. See docs/start/installing.md. -->
+        <!-- Adds what a public Maven repository requires. See RELEASING.md. -->
         <profile>
             <id>publish</id>
             <properties>
@@ -809,7 +809,7 @@
                 <module>tests/applications</module>
             </modules>
         </profile>
-        <!-- Packages the CLI as an archive and a Debian package, in distribution/target. -->
+        <!-- Packages the CLI as archives and a Debian package, in distribution/target. -->
         <profile>
             <id>distribution</id>
             <modules>

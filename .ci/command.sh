@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the archive and the Debian package of the logkv command twice, checks that the builds are identical,
+# Builds the archives and the Debian package of the logkv command twice, checks that the builds are identical,
 # and tests them outside the checkout. When run as root on Debian, it installs the package and removes it at the end.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -43,7 +43,7 @@ expect "two builds are equal, byte for byte" "$first" build
 
 # Run with a clean environment, from another directory, through a symbolic link, with spaces in the path.
 mkdir "$work/home" "$work/elsewhere"
-tar -xzf "$root"/distribution/target/logkv-*.tar.gz -C "$work"
+tar -xzf "$root/distribution/target/logkv-$("$root/.ci/version.sh").tar.gz" -C "$work"
 ln -s "$work"/logkv-*/bin/logkv "$work/elsewhere/kv"
 cd "$work/elsewhere"
 command=(env -i PATH=/usr/bin:/bin "HOME=$work/home" "JAVA_HOME=$JAVA_HOME")

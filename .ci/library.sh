@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests LogKV as a dependency of external programs: on the class path, on the module path, nested in a
-# Spring Boot jar, in a jlink image, and in the README's example.
+# Spring Boot jar, in a jlink image, and in the README's example. It installs the last commit from a
+# clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
@@ -32,9 +33,12 @@ expect() {
     passed=$((passed + 1))
 }
 
-cd "$root"
+git clone --quiet --depth 1 "file://$root" "$work/clone"
+cd "$work/clone"
 maven -DskipTests -pl bom,lz4 -am install
-version=$(ls "$repository/dev/logkv/logkv-bom" | grep -v xml)
+version=$(.ci/version.sh)
+cd "$work"
+rm -rf clone
 
 cp -R "$root/.ci/consumer" "$work/consumer"
 cd "$work/consumer"
