@@ -228,7 +228,7 @@ public final class LogKVServer implements AutoCloseable {
      * @throws IllegalArgumentException if a node's options are incomplete, or contradict the
      *     address that its directory has recorded
      * @throws IllegalStateException if the directory or the cluster refuses the node
-     * @throws LogKVException for the reasons of {@link LogKV#open(Path)}
+     * @throws dev.logkv.LogKVException for the reasons of {@link LogKV#open(Path)}
      * @see #start(LogKV, ServerOptions)
      */
     public static LogKVServer start(Path directory, ServerOptions options) {
@@ -249,10 +249,10 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Serves an open store. The caller closes the store after the server.
      *
-     * @throws UncheckedIOException if the address cannot be bound
+     * @throws java.io.UncheckedIOException if the address cannot be bound
      * @throws IllegalStateException if the store already has a server, or a reserved bucket holds
      *     other data; nothing was changed
-     * @throws LogKVException.UnsupportedFormat if a newer release wrote the Redis keys
+     * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote the Redis keys
      */
     public static LogKVServer start(LogKV store, ServerOptions options) {
         if (options.cluster().foundsOrJoins() || options.cluster().describesNode()) {

@@ -309,7 +309,7 @@ public final class ServerOptions {
          * @param certificates the server's certificate, followed by its intermediate issuers
          * @param key its private key, unencrypted, in PKCS #8, PKCS #1 or SEC 1
          * @throws IllegalArgumentException if a file is malformed, or the key does not match
-         * @throws UncheckedIOException if a file cannot be read
+         * @throws java.io.UncheckedIOException if a file cannot be read
          */
         public Builder tls(Path certificates, Path key) {
             tls = new Tls(certificates, key, null);
@@ -374,7 +374,7 @@ public final class ServerOptions {
          * file must then not define. If neither does, that user is off.
          *
          * @throws IllegalArgumentException with the line, if the file is malformed
-         * @throws UncheckedIOException if it cannot be read
+         * @throws java.io.UncheckedIOException if it cannot be read
          */
         public Builder aclFile(Path file) {
             var _ = AclFile.read(file, Commands.NAMES);

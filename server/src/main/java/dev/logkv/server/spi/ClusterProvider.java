@@ -18,7 +18,8 @@ public interface ClusterProvider {
      * Opens a node's directory, binds its Raft port, and founds or joins a cluster if asked to.
      *
      * @throws IllegalStateException if the directory or the cluster does not allow that
-     * @throws UncheckedIOException if a file, the port or the member to join is not accessible
+     * @throws java.io.UncheckedIOException if a file, the port or the member to join is not
+     *     accessible
      */
     Cluster open(NodeSettings settings);
 }
