@@ -166,7 +166,8 @@ final class Guard implements AutoCloseable {
     }
 
     ScriptException outOfMemory() {
-        return exceeded("memory limit of " + limits.memoryBytes() + " bytes (--script-memory)");
+        String limit = "memory limit of " + limits.memoryBytes() + " bytes (--script-memory)";
+        return new ScriptException(replyFor(limit), true);
     }
 
     static ScriptException outOfStack() {
@@ -174,7 +175,11 @@ final class Guard implements AutoCloseable {
     }
 
     static ScriptException exceeded(String limit) {
-        return new ScriptException("ERR Script exceeded the " + limit + " and had no effects");
+        return new ScriptException(replyFor(limit));
+    }
+
+    private static String replyFor(String limit) {
+        return "ERR Script exceeded the " + limit + " and had no effects";
     }
 
     long usedBytes() {

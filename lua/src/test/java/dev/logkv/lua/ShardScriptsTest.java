@@ -55,6 +55,18 @@ class ShardScriptsTest {
     }
 
     @Test
+    void script_beyondItsThreadsShareOfMemory_getsTheWholeLimitOnTheLoop() {
+        node.restart(3, options -> options.scripts(true).scriptBytesMax(3 << 20));
+        String script =
+                "redis.call('incr', 'b') local t = {} for i = 1, ARGV[1] do t[i] = string.rep('x', 10000) .. i end return #t";
+        String call = "EVALSHA " + node.client().call("SCRIPT", "LOAD", script) + " 1 b ";
+
+        node.expect(call + 200, ":200");
+        assertThat(node.run(call + 400)).contains("memory limit of 3145728 bytes");
+        node.expect("GET b", "1");
+    }
+
+    @Test
     void script_thatNeedsTheLoop_takesEffectOnce() {
         RespClient subscriber = node.connect();
         subscriber.run("SUBSCRIBE news");

@@ -17,7 +17,7 @@ import dev.logkv.server.script.Scripts;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Interpreter;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Wires a server without its ports: the shared state, the lanes, admission and the commands. */
@@ -40,7 +40,7 @@ final class Core {
      * @param interpreters null to disable scripts
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
-    Core(Node node, Backend backend, @Nullable Supplier<Interpreter> interpreters) {
+    Core(Node node, Backend backend, @Nullable IntFunction<Interpreter> interpreters) {
         this.node = node;
         int commandBytesMax = node.limits().commandBytesMax();
         stores = new Stores(backend.store());

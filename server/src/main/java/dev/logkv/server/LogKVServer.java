@@ -119,7 +119,8 @@ public final class LogKVServer implements AutoCloseable {
                             home,
                             scripts == null
                                     ? null
-                                    : () -> scripts.createInterpreter(options.limits()));
+                                    : shares ->
+                                            scripts.createInterpreter(options.limits(), shares));
             compactions = new Compactions(core.stores(), cluster);
             backups = new Backups(options.backup(), core.stores(), cluster);
             listener =

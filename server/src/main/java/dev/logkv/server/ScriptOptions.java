@@ -9,8 +9,10 @@ import java.util.ServiceLoader;
 /** The settings of a server that runs scripts. */
 record ScriptOptions(Duration timeMax, long bytesMax, InterpreterProvider provider) {
 
-    Interpreter createInterpreter(Limits limits) {
-        return provider.create(new Interpreter.Limits(timeMax, bytesMax, limits.commandBytesMax()));
+    /** Creates one of several interpreters that share the memory limit equally. */
+    Interpreter createInterpreter(Limits limits, int shares) {
+        return provider.create(
+                new Interpreter.Limits(timeMax, bytesMax / shares, limits.commandBytesMax()));
     }
 
     /** Creates an interpreter with the provider on the class path, which loads native code. */

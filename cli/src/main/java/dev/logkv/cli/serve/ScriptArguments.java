@@ -27,6 +27,7 @@ final class ScriptArguments {
             names = "--script-memory",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "Abort and undo a script that needs more memory. Default: 128 MiB.")
+            description =
+                    "Abort and undo a script that needs more memory. Default: 128 MiB, or what fits in a small container.")
     @Nullable Long bytesMax;
 }

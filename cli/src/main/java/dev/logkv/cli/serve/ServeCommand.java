@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
                     + " ports from then on. SIGTERM first hands its shards over to other nodes. See"
                     + " also 'logkv cluster'.",
             "The heap is at most a quarter of the machine's or container's memory, and the limits"
-                    + " for requests and memtables follow it. To change it, set LOGKV_JAVA_OPTIONS."
+                    + " for requests, memtables and scripts follow it. To change it, set LOGKV_JAVA_OPTIONS."
         },
         footer = {
             "",
@@ -97,8 +97,9 @@ public final class ServeCommand implements Callable<Integer> {
                                 + " is not a directory; if it is a configuration file, give it with --config");
             }
             if (checks) {
-                ServerRun.check(arguments, store, context.streams());
+                MemoryPlan memory = ServerRun.check(arguments, store, context.streams());
                 report.lines().forEach(context.streams().out()::line);
+                context.streams().out().line("\n# " + memory.describe());
             } else {
                 ServerRun.run(arguments, store, report.origins(), context, stop);
             }

@@ -9,6 +9,7 @@ import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
@@ -55,11 +56,11 @@ final class ServerRun {
     }
 
     /** Checks the settings and reads the files that they name, but changes nothing. */
-    static void check(ServeArguments given, StoreArguments store, Streams streams)
+    static MemoryPlan check(ServeArguments given, StoreArguments store, Streams streams)
             throws IOException {
-        var _ =
-                ServerSettings.of(
-                        given, ClusterProvider.isMember(store.directory()), streams, streams::say);
+        boolean isMember = ClusterProvider.isMember(store.directory());
+        int replicas = NodeLayout.shards(store.directory()).size();
+        return ServerSettings.of(given, isMember, replicas, streams, streams::say).memory();
     }
 
     /**
@@ -80,7 +81,12 @@ final class ServerRun {
             limitNameCaches(); // before the first lookup
         }
         ServerSettings settings =
-                ServerSettings.of(given, isMember, context.streams(), ServerLog::warn);
+                ServerSettings.of(
+                        given,
+                        isMember,
+                        NodeLayout.shards(store.directory()).size(),
+                        context.streams(),
+                        ServerLog::warn);
         origins.forEach(ServerLog::info);
         if (given.backup.restores) {
             StartupRestore.run(
@@ -171,6 +177,7 @@ final class ServerRun {
                         settings.clientsMax(),
                         Humanize.bytes(Runtime.getRuntime().maxMemory()),
                         ProcessHandle.current().pid()));
+        ServerLog.info(settings.memory().describe());
     }
 
     private void reportReady(LogKVServer server) {

@@ -1,5 +1,6 @@
 package dev.logkv.cli.serve;
 
+import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
@@ -22,7 +23,12 @@ import java.util.function.Consumer;
  * @param clientsMax as given, or lower if the process may not open as many files
  * @param protection describes the encryption and authentication
  */
-record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, String protection) {
+record ServerSettings(
+        ServerOptions options,
+        InetAddress bind,
+        int clientsMax,
+        String protection,
+        MemoryPlan memory) {
 
     /**
      * File descriptors that clients must leave to the JVM, the store, HTTP connections and
@@ -42,9 +48,14 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
      * Checks the arguments and reads the files that they name. Binds no port.
      *
      * @param isMember whether the directory belongs to a cluster
+     * @param replicas the number of shards in the directory
      */
     static ServerSettings of(
-            ServeArguments given, boolean isMember, Streams streams, Consumer<String> warnings)
+            ServeArguments given,
+            boolean isMember,
+            int replicas,
+            Streams streams,
+            Consumer<String> warnings)
             throws IOException {
         InetAddress bind = given.bind == null ? null : resolve(given.bind);
         String password =
@@ -108,11 +119,41 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
                         + (password != null ? ", password" : aclFile == null ? ", no password" : "")
                         + (aclFile != null ? ", ACL file" : "")
                         + (given.scripts.enabled ? ", scripts" : "");
+        MemoryPlan memory = planMemory(given, isMember, replicas);
+        if (given.scripts.enabled) {
+            options.scriptBytesMax(memory.script());
+        }
+        memory.warning().ifPresent(warnings);
         return new ServerSettings(
                 options.build(),
                 Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress()),
                 clientsMax,
-                protection);
+                protection,
+                memory);
+    }
+
+    private static MemoryPlan planMemory(ServeArguments given, boolean isMember, int replicas) {
+        int shards =
+                Math.max(
+                        1,
+                        isMember
+                                ? replicas
+                                : Objects.requireNonNullElse(given.node.shards, replicas));
+        var plan =
+                new MemoryPlan(
+                        ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
+                                .getTotalMemorySize(),
+                        Runtime.getRuntime().maxMemory(),
+                        ServerOptions.defaults().storeOptions().build().memoryBudget(),
+                        isMember || given.node.foundsOrJoins() ? shards : 0,
+                        given.backup
+                                .repository()
+                                .filter(it -> it.location().contains("://"))
+                                .isPresent(),
+                        Objects.requireNonNullElse(given.scripts.bytesMax, 0L));
+        return given.scripts.enabled && given.scripts.bytesMax == null
+                ? plan.withDefaultScript()
+                : plan;
     }
 
     private static void addScripts(ScriptArguments given, ServerOptions.Builder options) {
@@ -121,11 +162,8 @@ record ServerSettings(ServerOptions options, InetAddress bind, int clientsMax, S
         }
         options.scripts(given.enabled);
         OptionValue.pass("--script-time", given.timeMax, options::scriptTimeMax);
-        if (given.bytesMax != null) {
-            if (given.bytesMax < 1 << 20 || given.bytesMax > 2L << 30) {
-                throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
-            }
-            options.scriptBytesMax(given.bytesMax);
+        if (given.bytesMax != null && (given.bytesMax < 1 << 20 || given.bytesMax > 2L << 30)) {
+            throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
         }
     }
 

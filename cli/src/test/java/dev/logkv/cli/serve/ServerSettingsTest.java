@@ -224,6 +224,7 @@ class ServerSettingsTest {
         return ServerSettings.of(
                 CommandLine.populateCommand(new ServeArguments(), arguments),
                 isMember,
+                0,
                 STREAMS,
                 _ -> {});
     }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +64,11 @@ public final class Scripts {
 
     /**
      * The limit of a command applies to the loaded scripts, to the others, and to a nested reply.
+     *
+     * @param factory creates an interpreter with the memory limit divided by its argument
      */
     public Scripts(
-            Supplier<Interpreter> factory,
+            IntFunction<Interpreter> factory,
             ScriptRules rules,
             PubSub pubSub,
             Statistics statistics,
@@ -80,8 +82,8 @@ public final class Scripts {
         keptCodeBytesMax =
                 rules.isClustered() && limits.shardThreads() > 0 ? limits.shareBytes() : 0;
         replies = new ReplyBuffer(limits.commandBytesMax(), 64 << 10);
-        pool = new InterpreterPool(factory, limits);
-        interpreter = factory.get();
+        pool = new InterpreterPool(() -> factory.apply(limits.shardThreads()), limits);
+        interpreter = factory.apply(1);
     }
 
     /** Closes the interpreters, after the server's threads have ended. */
@@ -215,6 +217,9 @@ public final class Scripts {
         try {
             writeReply(call, script.run(invocation));
         } catch (ScriptException e) {
+            if (e.isOutOfMemory()) {
+                Execution.of(call).requireLoop(); // a shard thread has only a share of the limit
+            }
             failures.logAbort(name, client, e);
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {

@@ -1,0 +1,113 @@
+package dev.logkv.cli.serve;
+
+import dev.logkv.cli.console.Humanize;
+import java.util.Optional;
+
+/**
+ * How a server's memory is divided. The launcher sizes the heap, and the server derives its other
+ * limits from the heap; scripts get what that leaves. All sizes are in bytes.
+ *
+ * @param limit the container's limit, or the machine's memory
+ * @param heap includes the block cache, requests and the transfers of backups
+ * @param replicas those of a node, or 0 for a standalone server
+ * @param script the limit of one script, or 0 without scripts
+ */
+record MemoryPlan(
+        long limit, long heap, long memtables, int replicas, boolean usesS3, long script) {
+
+    private static final long MIB = 1 << 20;
+
+    /** Classes, compiled code, the JIT compiler's working memory and thread stacks. */
+    private static final long JVM_BYTES = 80 * MIB;
+
+    /** What Ratis and gRPC add to that, with their direct buffers. */
+    private static final long NODE_BYTES = 56 * MIB;
+
+    private static final long REPLICA_BYTES = 8 * MIB;
+    private static final long S3_BYTES = 24 * MIB;
+
+    /** With less, the kernel keeps evicting the JVM's own code and the active log segment. */
+    private static final long PAGE_CACHE_BYTES_MIN = 24 * MIB;
+
+    /**
+     * Unread replies are in direct buffers, and the server limits them to this part of the heap.
+     */
+    private static final int REPLIES_PART_OF_HEAP = 4;
+
+    /**
+     * Scripts get about this part of the limit in any case, since the other parts rarely all peak
+     * at once.
+     */
+    private static final int SCRIPT_PART_MIN = 32;
+
+    private static final long SCRIPT_BYTES_MAX = 128 * MIB;
+
+    MemoryPlan withScript(long bytes) {
+        return new MemoryPlan(limit, heap, memtables, replicas, usesS3, bytes);
+    }
+
+    /** Returns the plan with the largest limit for scripts that fits, as a power of two. */
+    MemoryPlan withDefaultScript() {
+        long bytes = SCRIPT_BYTES_MAX;
+        while (!withScript(bytes).fits() && bytes > Math.max(MIB, limit / SCRIPT_PART_MIN)) {
+            bytes /= 2;
+        }
+        return withScript(bytes);
+    }
+
+    String describe() {
+        return "memory of %s: up to %s of heap, %s of memtables, %s of replies%s, and about %s for the JVM"
+                .formatted(
+                        Humanize.bytes(limit),
+                        Humanize.bytes(heap),
+                        Humanize.bytes(memtables),
+                        Humanize.bytes(replies()),
+                        script == 0
+                                ? ""
+                                : ", %s for Lua (--script-memory %s)"
+                                        .formatted(Humanize.bytes(lua()), Humanize.bytes(script)),
+                        Humanize.bytes(jvm()));
+    }
+
+    Optional<String> warning() {
+        if (fits()) {
+            return Optional.empty();
+        }
+        String remedy = "";
+        if (script > 0 && withDefaultScript().fits()) {
+            remedy =
+                    ", or lower --script-memory to " + Humanize.bytes(withDefaultScript().script());
+        } else if (heap > Math.max(64 * MIB, limit / 4)) {
+            remedy = ", or lower the heap (-Xmx in LOGKV_JAVA_OPTIONS)";
+        }
+        return Optional.of(
+                "these settings can need %s of memory, but there are only %s, so the system may kill the server under load; give it more%s"
+                        .formatted(Humanize.bytes(total()), Humanize.bytes(limit), remedy));
+    }
+
+    private boolean fits() {
+        return total() <= limit;
+    }
+
+    private long total() {
+        return heap + memtables + replies() + lua() + jvm() + PAGE_CACHE_BYTES_MIN;
+    }
+
+    private long replies() {
+        return heap / REPLIES_PART_OF_HEAP;
+    }
+
+    /**
+     * The limit applies to a run on the event loop, to what functions retain, and to the runs on a
+     * node's shard threads together. The overhead of malloc adds a quarter.
+     */
+    private long lua() {
+        return script * (replicas == 0 ? 2 : 3) * 5 / 4;
+    }
+
+    private long jvm() {
+        return JVM_BYTES
+                + (replicas == 0 ? 0 : NODE_BYTES + replicas * REPLICA_BYTES)
+                + (usesS3 ? S3_BYTES : 0);
+    }
+}
