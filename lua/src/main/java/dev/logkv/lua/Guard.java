@@ -25,7 +25,7 @@ final class Guard implements AutoCloseable {
     /** Java code compares the heap with the limit after allocating this much. */
     private static final int CHECK_BYTES = 64 << 10;
 
-    /** A run that leaves the heap larger by this much is followed by a full collection. */
+    /** Runs that leave the heap larger by this much are followed by a full collection. */
     private static final int GARBAGE_BYTES_MAX = 8 << 20;
 
     /** The most registers that a Lua function can have. */
@@ -52,7 +52,9 @@ final class Guard implements AutoCloseable {
     private long deadline;
     private boolean isLoading;
 
-    private long startBytes;
+    /** The heap's smallest size between runs since the last full collection. */
+    private long settledBytes = UNLIMITED;
+
     private long ceilingBytes = UNLIMITED;
     private long collectAtBytes = UNLIMITED;
     private long uncheckedBytes;
@@ -76,7 +78,8 @@ final class Guard implements AutoCloseable {
     /** Starts a run, which may be that of a library's own code. */
     synchronized void start(boolean loads) {
         isLoading = loads;
-        startBytes = usedBytes();
+        long startBytes = usedBytes();
+        settledBytes = Math.min(settledBytes, startBytes);
         ceilingBytes = startBytes + memoryBytes;
         collectAtBytes = startBytes + memoryBytes / 2;
         deadline = System.nanoTime() + timeNanos;
@@ -95,8 +98,12 @@ final class Guard implements AutoCloseable {
         clearHook(main);
         ceilingBytes = UNLIMITED;
         collectAtBytes = UNLIMITED;
-        if (aborted || usedBytes() - startBytes > GARBAGE_BYTES_MAX) {
+        // Garbage that stays raises the ceiling of the next run. A large heap is collected less
+        // often.
+        long garbageMax = Math.max(Math.min(GARBAGE_BYTES_MAX, memoryBytes / 4), settledBytes / 2);
+        if (aborted || usedBytes() - settledBytes > garbageMax) {
             collectFully();
+            settledBytes = usedBytes();
         }
     }
 
