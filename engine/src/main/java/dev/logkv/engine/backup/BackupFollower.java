@@ -235,6 +235,17 @@ final class BackupFollower implements AutoCloseable {
                         repository,
                         repository.contents().backups().getLast());
         deletion.finish(new Progress(copying(listener), 0));
+        if (repository.isSlowToList()
+                && !repository
+                        .contents()
+                        .backups()
+                        .getLast()
+                        .references()
+                        .allMatch(repository.objects()::hasAll)) {
+            warnings.add(
+                    "objects are missing in " + places.site().text() + ", and are uploaded again");
+            closeTail(); // so that the next round makes a backup
+        }
     }
 
     /**

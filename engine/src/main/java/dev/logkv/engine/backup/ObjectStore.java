@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -91,6 +92,9 @@ final class ObjectStore {
                         storage.list(
                                 "",
                                 (name, bytes) -> {
+                                    if (nextSizes != listed) {
+                                        throw new CancellationException();
+                                    }
                                     listed.put(name, bytes);
                                     if (isWanted.test(name)) {
                                         wanted.add(name);
@@ -99,9 +103,11 @@ final class ObjectStore {
                         return listed;
                     },
                     complete -> sizes = complete);
-            transfers.finish();
-        } finally {
-            nextSizes = sizes;
+            try {
+                transfers.finish();
+            } finally {
+                nextSizes = sizes; // if the listener has thrown, this ends the listing
+            }
         }
         return wanted;
     }

@@ -115,7 +115,7 @@ final class Repository implements AutoCloseable {
 
     /**
      * Returns whether a listing would delay a continuous backup. Only the sweep after each backup
-     * then lists, so a missing object is noticed one backup later.
+     * then lists, and a missing object causes another backup.
      */
     boolean isSlowToList() throws IOException {
         return !objects.isLocal() && chunks() > QUICK_LISTING_MAX;

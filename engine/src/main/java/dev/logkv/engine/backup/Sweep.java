@@ -74,7 +74,12 @@ final class Sweep {
         }
         if (!repository.contents().damaged().isEmpty()) {
             // What a corrupt backup needs is unknown.
-            return _ -> new Backup.Pruned(expired.size(), 0);
+            return progress -> {
+                if (repository.isSlowToList()) {
+                    repository.objects().refresh(progress);
+                }
+                return new Backup.Pruned(expired.size(), 0);
+            };
         }
         // A full disk needs space before backups can be rewritten.
         long bytes =

@@ -40,19 +40,15 @@ class LongRetentionTest {
     private final Semaphore listingMayEnd = new Semaphore(0);
     private final Semaphore swept = new Semaphore(0);
 
+    private final Backup plain = Backup.in(bucket.client());
+
     @TempDir Path root;
+    @TempDir Path store;
 
     @Test
     void start_backsUpBeforeItLists_andCopiesTheLogDuringTheSweep() throws Exception {
-        Path store = root.resolve("store");
-        Backup plain = Backup.in(bucket.client());
         try (LogKV db = LogKV.open(store)) {
-            plain.create(store);
-            db.put(new byte[1], new byte[1]);
-            db.compact();
-            plain.create(store);
-            addOldFiles();
-            assertThat(plain.list().damaged()).isEmpty();
+            fill(db);
             bucket.objects.put(GARBAGE, new byte[1]);
 
             try (ContinuousBackup backup = Backup.in(slowToList()).start(store)) {
@@ -72,6 +68,33 @@ class LongRetentionTest {
         try (LogKV restored = LogKV.open(plain.restore(root.resolve("restored")).store())) {
             assertThat(restored.get(new byte[2])).hasSize(2);
         }
+    }
+
+    @Test
+    void missingObject_isReplaced_althoughTheStoreIsIdle() throws Exception {
+        try (LogKV db = LogKV.open(store)) {
+            fill(db);
+        }
+        assertThat(bucket.objects.keySet().removeIf(name -> name.endsWith(".table"))).isTrue();
+        listingMayEnd.release(2);
+
+        try (ContinuousBackup _ = Backup.in(slowToList()).start(store)) {
+            listingBegan.acquire(2);
+        }
+
+        try (LogKV restored = LogKV.open(plain.restore(root.resolve("restored")).store())) {
+            assertThat(restored.get(new byte[1])).hasSize(1);
+        }
+        assertThat(bucket.objects.keySet()).anyMatch(name -> name.endsWith(".table"));
+    }
+
+    private void fill(LogKV db) throws IOException {
+        plain.create(store);
+        db.put(new byte[1], new byte[1]);
+        db.compact();
+        plain.create(store);
+        addOldFiles();
+        assertThat(plain.list().damaged()).isEmpty();
     }
 
     /** These have no content, and exist only in listings. */
