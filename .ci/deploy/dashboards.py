@@ -18,6 +18,7 @@ JOBS = {"logkv-server": (7001, []), "logkv-cluster": (7002, ["--cluster-init", "
 # For each alert, a series without its job, a course that must not fire, and one that must: a value per minute.
 COURSES = {
     "Down": ("up{}", "1x39 0", "0x40"),
+    "Missing": ("up{}", "1x39 stale", "1x30 stale"),
     "Restarting": ("process_start_time_seconds{}", "1x30 2x10", "1+1x40"),
     "ReadOnly": ("logkv_writable{}", "1x40", "0x40"),
     "Corruption": ("logkv_corrupt_files{}", "0x40", "1x40"),

@@ -10,7 +10,7 @@ case ${LOGKV_BIND:-0.0.0.0} in
 *) host=$LOGKV_BIND ;;
 esac
 
-password=${LOGKV_PASSWORD:-}
+password=$(printf %s "${LOGKV_PASSWORD:-}" | tr -d '\r\n')
 [ -z "${LOGKV_PASSWORD_FILE:-}" ] || password=$(tr -d '\r\n' <"$LOGKV_PASSWORD_FILE")
 
 set -- "http${LOGKV_TLS_CERT:+s}://$host:$LOGKV_HTTP_PORT$path"

@@ -10,6 +10,15 @@ groups:
           summary: "{{ $labels.instance }} does not answer Prometheus."
           description: Read its log. A new node keeps its ports closed until it has joined.
 
+      # A pod that cannot be scheduled has no address, and so is no target.
+      - alert: LogKVMissing
+        expr: count by (job) (last_over_time(up{job=~".*logkv.*"}[1d])) unless count by (job) (up{job=~".*logkv.*"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The job {{ $labels.job }} has lost all its servers."
+          description: Check whether its pods can be scheduled and get their volumes. This alert ends after a day.
+
       - alert: LogKVRestarting
         expr: changes(process_start_time_seconds{job=~".*logkv.*"}[30m]) > 3
         labels: {severity: warning}

@@ -82,7 +82,20 @@ public final class Configuration {
         }
         var variables = new Variables(environment, schema);
         variables.checkNames(flagNames, streams::say);
-        settings.putAll(variables.settings());
+        variables
+                .settings()
+                .forEach(
+                        (name, setting) -> {
+                            Setting line = settings.put(name, setting);
+                            // An image may preset a variable without the user's knowledge.
+                            if (line != null
+                                    && !line.values().equals(setting.values())
+                                    && !flags.containsKey(name)) {
+                                streams.say(
+                                        "warning: %s overrides %s"
+                                                .formatted(setting.origin(), line.origin()));
+                            }
+                        });
         settings.putAll(flags);
     }
 

@@ -17,7 +17,7 @@ public final class BackupKeyArgument {
             names = "--backup-key-file",
             paramLabel = "FILE",
             description =
-                    "Keys of encrypted backups, one per line, as from 'openssl rand -hex 32'. The first encrypts, and all decrypt.")
+                    "Keys of encrypted backups, one per line, as from 'openssl rand -hex 32'. The first encrypts, and all decrypt. Default: LOGKV_BACKUP_KEY_FILE.")
     private @Nullable Path file;
 
     public boolean isSet() {
@@ -29,6 +29,10 @@ public final class BackupKeyArgument {
      */
     public Backup open(BackupLocation location) {
         Backup backup = Backup.at(location.text());
+        String named = System.getenv().getOrDefault("LOGKV_BACKUP_KEY_FILE", "").strip();
+        if (file == null && !named.isEmpty()) {
+            file = Path.of(named);
+        }
         try {
             return file == null ? backup : backup.encrypted(BackupCipher.ofKeyFile(file));
         } catch (IllegalArgumentException e) {

@@ -82,6 +82,9 @@ class ConfigurationTest {
                                 "http-host"))
                 .map(ConfigurationTest::value)
                 .containsExactly(3, 2, 1, false, false, false, List.of("b", "c"));
+        assertThat(warnings.toString(UTF_8))
+                .contains("LOGKV_HTTP_PORT overrides standard input:2")
+                .doesNotContain("LOGKV_PORT");
     }
 
     @Test
