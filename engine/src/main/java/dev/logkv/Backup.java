@@ -254,6 +254,9 @@ public final class Backup {
      * cluster calls this. It takes over from earlier leaders. The repository refuses lower terms.
      * Unless the handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated
      * or replaced.
+     *
+     * <p>Until its first backup, its lag continues that of the earlier leaders. If none has made a
+     * backup, it counts from the epoch.
      */
     public ContinuousBackup startAsLeader(
             Path store, ContinuousBackup.Policy policy, ContinuousBackup.Leader leader) {
@@ -457,6 +460,11 @@ public final class Backup {
 
         public Problem {
             backups = List.copyOf(backups);
+        }
+
+        /** Returns whether the file needs another key, and so may be intact. */
+        public boolean lacksKey() {
+            return problem.startsWith(BackupRepository.MISSING_KEY);
         }
     }
 

@@ -94,6 +94,9 @@ public final class BackupsCommand implements Callable<Integer> {
                 exitCode = ExitCodes.DAMAGE;
             }
         }
+        if (isCluster && verify && !json && exitCode != ExitCodes.OK) {
+            context.streams().out().line("the verification of the cluster has failed; see above");
+        }
         return exitCode;
     }
 
@@ -159,10 +162,12 @@ public final class BackupsCommand implements Callable<Integer> {
     }
 
     private static String words(Backup.Problem problem) {
-        return "%s is corrupt at offset %s: %s; %s"
+        return "%s %s: %s; %s"
                 .formatted(
                         problem.file(),
-                        problem.offset(),
+                        problem.lacksKey()
+                                ? "cannot be read"
+                                : "is corrupt at offset " + problem.offset(),
                         problem.problem(),
                         problem.backups().isEmpty()
                                 ? "needed for points in time between backups"
@@ -177,8 +182,11 @@ public final class BackupsCommand implements Callable<Integer> {
         if (verified.isSound()) {
             return "intact: " + read;
         }
-        return "corrupt (problems: %s): %s; %s"
+        return "%s (problems: %s): %s; %s"
                 .formatted(
+                        verified.problems().stream().allMatch(Backup.Problem::lacksKey)
+                                ? "needs another key"
+                                : "corrupt",
                         Humanize.count(verified.problems().size()),
                         read,
                         verified.sound().isEmpty()

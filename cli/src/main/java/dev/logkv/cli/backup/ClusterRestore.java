@@ -269,7 +269,7 @@ public final class ClusterRestore {
                     parent.state.endSlot() == slot && split != null ? before(parent, split) : null;
             if (earlier != null) {
                 news.accept(
-                        "the shard with the slots %s-%s has no backup, so they are restored as of its split at %s"
+                        "the shard with the slots %s-%s has no backup of that time, so they are restored as of its split at %s"
                                 .formatted(slot, earlier.state.endSlot() - 1, split));
                 return earlier;
             }

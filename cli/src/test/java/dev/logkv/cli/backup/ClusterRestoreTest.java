@@ -117,6 +117,8 @@ class ClusterRestoreTest {
         Path backups = root.resolve("backups");
         backUp(1, 0, 0, 8_191);
         assertThat(Cli.run("backups", backups, "--verify").exitCode()).isEqualTo(3);
+        assertThat(Cli.run("backups", backups, "--verify").out().lines().toList().getLast())
+                .contains("has failed");
         assertThat(restore("target").err()).contains("--allow-stale-slots");
 
         backUp(1, 1, 8_192, 16_383);

@@ -59,7 +59,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     private final InstantSource clock;
     private final Path store;
     private final Policy policy;
-    private final long startMillis;
+
     private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final AtomicLong failures = new AtomicLong();
@@ -67,6 +67,9 @@ public final class BackgroundBackup implements ContinuousBackup {
     private volatile @Nullable BackupFollower follower;
     private volatile @Nullable String problem;
     private volatile boolean isAbandoned;
+
+    /** The time from which the lag counts until the first backup. */
+    private volatile long startMillis;
 
     // What earlier followers have done.
     private volatile BackupFollower.@Nullable Reach earlierReach;
@@ -172,6 +175,13 @@ public final class BackgroundBackup implements ContinuousBackup {
         Repository repository = places.openLocked();
         try {
             RepositoryListing contents = repository.contents();
+            if (places.leader() != null) {
+                // Otherwise frequent elections would hide that no leader finishes its upload.
+                startMillis =
+                        contents.backups().isEmpty()
+                                ? 0
+                                : contents.backups().getLast().knownMillis();
+            }
             Head.Claim claim;
             try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
                 if (isFenced && !mayReturn(repository, state)) {

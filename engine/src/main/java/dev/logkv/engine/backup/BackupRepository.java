@@ -35,6 +35,9 @@ public final class BackupRepository {
      */
     public static final int ANY_LINE = 0;
 
+    /** Starts the problem of an object that may be intact. */
+    public static final String MISSING_KEY = "a key is missing: ";
+
     /** The pause between two polls of a followed store, in nanoseconds. */
     private static final long ROUND_NANOS = 1_000_000_000;
 

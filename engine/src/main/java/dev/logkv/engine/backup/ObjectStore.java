@@ -205,7 +205,8 @@ final class ObjectStore {
         try {
             return unseal(name, range(name, 0, Integer.MAX_VALUE));
         } catch (KeyException e) {
-            throw new LogKVException.Corruption(name, 0, String.valueOf(e.getMessage()));
+            throw new LogKVException.Corruption(
+                    name, 0, BackupRepository.MISSING_KEY + e.getMessage());
         }
     }
 

@@ -40,6 +40,10 @@ record Restorer(
                 try {
                     return restore(repository, point, line, began);
                 } catch (LogKVException.Corruption problem) {
+                    if (problem.problem().contains(BackupRepository.MISSING_KEY)) {
+                        throw new IllegalArgumentException(
+                                "cannot read " + problem.file() + ": " + problem.problem());
+                    }
                     long generation = repository.generation();
                     repository.reload();
                     if (attempt == ATTEMPTS_MAX || repository.generation() == generation) {

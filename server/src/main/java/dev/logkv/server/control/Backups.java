@@ -11,6 +11,7 @@ import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class Backups implements AutoCloseable {
      * The state of all backups together.
      *
      * @param stores how many are being backed up
-     * @param pending how many of these have not been copied since their backup started
+     * @param pending how many have not been copied since their backup started, or wait for that
+     *     start
      * @param lagSeconds the greatest lag
      * @param warnings why backups fail or are behind, each on one line
      */
@@ -69,6 +71,8 @@ public final class Backups implements AutoCloseable {
 
     // Guarded by this.
     private final Map<Duty, ContinuousBackup> running = new HashMap<>();
+    private final Map<Integer, Long> firstSeenNanos = new HashMap<>();
+    private int waiting;
     private long earlierBytes;
     private long earlierFailures;
     private @Nullable String startProblem;
@@ -87,6 +91,7 @@ public final class Backups implements AutoCloseable {
         this.target = target;
         this.stores = stores;
         this.cluster = cluster;
+        waiting = cluster == null ? 0 : 1;
     }
 
     /**
@@ -116,11 +121,11 @@ public final class Backups implements AutoCloseable {
         List<ContinuousBackup.Status> all =
                 running.values().stream().map(ContinuousBackup::status).toList();
         Duration lag =
-                all.stream()
-                        .map(ContinuousBackup.Status::lag)
+                running.entrySet().stream()
+                        .map(each -> lag(each.getKey(), each.getValue().status()))
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO);
-        long pending = all.stream().filter(status -> !status.hasBackup()).count();
+        long pending = waiting + all.stream().filter(status -> !status.hasBackup()).count();
         List<String> warnings =
                 Stream.concat(
                                 Stream.ofNullable(startProblem),
@@ -132,10 +137,10 @@ public final class Backups implements AutoCloseable {
             warnings =
                     List.of(
                             (pending > 0
-                                            ? "new writes are not backed up until the store has been copied, which began "
-                                            : "the backup has only the writes up to ")
+                                            ? "the store is still being copied, so the backup lacks the writes of the last "
+                                            : "the backup is behind by ")
                                     + lag.toSeconds()
-                                    + " seconds ago");
+                                    + " seconds");
         }
         return Optional.of(
                 new Summary(
@@ -150,6 +155,15 @@ public final class Backups implements AutoCloseable {
                         earlierFailures
                                 + all.stream().mapToLong(ContinuousBackup.Status::failures).sum(),
                         warnings));
+    }
+
+    /** What happened before this node had the shard, such as a restore, does not count. */
+    private Duration lag(Duty duty, ContinuousBackup.Status status) {
+        Long seen = firstSeenNanos.get(duty.shard);
+        return seen == null
+                ? status.lag()
+                : Collections.min(
+                        List.of(status.lag(), Duration.ofNanos(System.nanoTime() - seen)));
     }
 
     void writeInfo(Report report) {
@@ -204,6 +218,7 @@ public final class Backups implements AutoCloseable {
 
     private void reconcile(Target to, Topology topology) {
         List<Replica> replicas = stores.replicas();
+        noteShards(replicas);
         withoutHold.retainAll(replicas);
         stopping.values().removeIf(CompletableFuture::isDone);
         Set<Duty> obsolete = duties();
@@ -252,9 +267,29 @@ public final class Backups implements AutoCloseable {
                 }
             }
         }
+        countWaiting(topology, obsolete);
         obsolete.forEach(this::stop);
         if (replaceProblem(problem)) {
             LOG.log(Level.WARNING, problem);
+        }
+    }
+
+    private synchronized void noteShards(List<Replica> replicas) {
+        replicas.forEach(replica -> firstSeenNanos.putIfAbsent(replica.shard(), System.nanoTime()));
+    }
+
+    /** Counts the shards that neither another leader nor this node backs up. */
+    private synchronized void countWaiting(Topology topology, Set<Duty> obsolete) {
+        waiting = 0;
+        for (Topology.Shard shard : topology.shards()) {
+            if ((shard.leader() == null || topology.self().equals(shard.leader()))
+                    && running.keySet().stream()
+                            .noneMatch(
+                                    duty ->
+                                            duty.shard == shard.index()
+                                                    && !obsolete.contains(duty))) {
+                waiting++;
+            }
         }
     }
 

@@ -266,6 +266,23 @@ class ContinuousBackupTest {
         assertThat(reader.shards()).containsExactly(0);
     }
 
+    @Test
+    void newLeader_continuesTheLagOfItsPredecessor() {
+        site.put(STORE, "text");
+        site.copy(STORE, COPY);
+        lead(writer, 1, 0, STORE);
+        site.clock.advance(40_000);
+        String head = bucket.objects.lastKey();
+        faults = () -> bucket.objects.containsKey(head) ? Fault.NONE : Fault.THROTTLED;
+
+        BackgroundBackup next =
+                writer.asLeader(leader(new UUID(1, 0), 0, 2)).unstarted(COPY, Policy.DEFAULT);
+        next.finish();
+
+        assertThat(next.status().hasBackup()).isFalse();
+        assertThat(next.status().lag().toSeconds()).isEqualTo(40);
+    }
+
     private static Leader leader(UUID cluster, int shard, long term) {
         return new Leader(cluster, shard, term, 0, 16_383);
     }

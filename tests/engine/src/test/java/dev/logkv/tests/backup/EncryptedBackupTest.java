@@ -5,6 +5,7 @@ import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -89,6 +90,14 @@ class EncryptedBackupTest {
         plain.encrypted(keys(2, 1)).create(STORE, NONE);
         assertThat(plain.encrypted(keys(2, 1)).verify(NONE).sound()).containsExactly(1L, 2L, 3L);
         assertThat(plain.encrypted(keys(2)).verify(NONE).sound()).containsExactly(3L);
+        assertThat(plain.encrypted(keys(2)).verify(NONE).problems())
+                .hasSize(2)
+                .allMatch(Backup.Problem::lacksKey);
+        assertThatThrownBy(
+                        () -> site.text(plain.encrypted(keys(2)), new RestorePoint.OfBackup(1), 0))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a key is missing")
+                .hasMessageNotContaining("corrupt");
         plain.encrypted(keys(2, 1)).prune(1);
         assertThat(plain.encrypted(keys(2)).verify(NONE).problems()).isEmpty();
         assertThat(site.newestText(plain.encrypted(keys(2)))).isEqualTo(SECRET);
