@@ -116,7 +116,7 @@ final class BackupFollower implements AutoCloseable {
         }
         if (previous != null
                 && previous.number() + 1 == contents.nextNumber()
-                && previous.references().allMatch(repository.objects()::hasAll)) {
+                && repository.objects().hasAll(previous)) {
             try {
                 tail =
                         LogTail.open(
@@ -213,10 +213,11 @@ final class BackupFollower implements AutoCloseable {
     void prune(int keep, long sinceMillis, ProgressListener listener) throws IOException {
         closeTail();
         Sweep.Deletion deletion = Sweep.prune(repository, keep, sinceMillis);
-        if (repository.chunks() * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
+        long chunks = repository.chunks();
+        if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
             warnings.add(
                     "the %s objects in %s take half of the heap; shorten the retention, or enlarge the heap"
-                            .formatted(repository.chunks(), places.site().text()));
+                            .formatted(chunks, places.site().text()));
         }
         if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
             var damaged = repository.contents().damaged();
@@ -236,12 +237,7 @@ final class BackupFollower implements AutoCloseable {
                         repository.contents().backups().getLast());
         deletion.finish(new Progress(copying(listener), 0));
         if (repository.isSlowToList()
-                && !repository
-                        .contents()
-                        .backups()
-                        .getLast()
-                        .references()
-                        .allMatch(repository.objects()::hasAll)) {
+                && !repository.objects().hasAll(repository.contents().backups().getLast())) {
             warnings.add(
                     "objects are missing in " + places.site().text() + ", and are uploaded again");
             closeTail(); // so that the next round makes a backup

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The sizes of objects by name, in a hash table with open addressing. It keeps a 64-bit hash in
- * place of each name, which takes a tenth of the heap. Among a million objects, a lookup thus finds
- * a wrong one with a probability of 2^-44. Thread-safe.
+ * place of each name, to save heap. Among a million objects, a lookup thus finds a wrong one with a
+ * probability of 2^-44. Thread-safe.
  */
 final class ObjectSizes {
     /** 0 marks a free slot. */

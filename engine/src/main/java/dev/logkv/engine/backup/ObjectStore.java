@@ -123,6 +123,11 @@ final class ObjectStore {
         return file.objects().stream().allMatch(name -> sizes.get(name) > 0);
     }
 
+    /** Returns whether all objects of a backup's files are known to exist. */
+    boolean hasAll(StoredBackup backup) {
+        return backup.references().allMatch(this::hasAll);
+    }
+
     /** Treats an object as deleted, and returns its size. */
     long forget(String name) {
         long bytes = sizes.get(name);
