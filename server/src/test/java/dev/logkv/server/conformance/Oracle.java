@@ -247,7 +247,13 @@ final class Oracle {
      */
     private static Object byValue(Request request, Object reply) {
         if (reply instanceof Aggregate(char type, List<Object> elements)) {
-            return new Aggregate(type, elements.stream().map(e -> byValue(request, e)).toList());
+            var converted = new ArrayList<Object>(elements);
+            // A scan's members, such as 1 and 01, must stay distinct.
+            int step = isScan(request) ? 2 : 1;
+            for (int i = step - 1; i < elements.size(); i += step) {
+                converted.set(i, byValue(request, elements.get(i)));
+            }
+            return new Aggregate(type, converted);
         }
         String marker = reply.toString().startsWith(",") ? "," : "";
         double score = Numbers.parseLenient(reply.toString().substring(marker.length()));

@@ -27,6 +27,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 import org.springframework.dao.QueryTimeoutException;
+import org.springframework.data.redis.RedisSystemException;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -176,7 +177,7 @@ class FailoverTest {
                 () -> {
                     try {
                         return call.get();
-                    } catch (RedisException | QueryTimeoutException e) {
+                    } catch (RedisException | RedisSystemException | QueryTimeoutException e) {
                         throw new AssertionError(e);
                     }
                 });
