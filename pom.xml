@@ -119,7 +119,7 @@
         <locales.only/>
         <!-- The JUnit tags that the run in the default locale omits. A module can override it. -->
         <excluded.groups>${locales.only}</excluded.groups>
-        <!-- The JUnit tags that every run omits; it cannot be empty. ./dev check omits "slow". -->
+        <!-- The JUnit tags that every run omits; it cannot be empty. Profiles and ./dev check set it. -->
         <omitted.groups>no-such-tag</omitted.groups>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
@@ -617,12 +617,21 @@
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
                 <!-- A whole build runs these once, in the locales that are harder to pass in. -->
                 <locales.only>text</locales.only>
+                <omitted.groups>long</omitted.groups>
+            </properties>
+        </profile>
+        <!-- Adds the tests that are tagged "long", with their small counts. -->
+        <profile>
+            <id>all</id>
+            <properties>
+                <omitted.groups>no-such-tag</omitted.groups>
             </properties>
         </profile>
         <!-- The large counts of every suite, see docs/internals/testing.md. Modules add their own. -->
         <profile>
             <id>crash</id>
             <properties>
+                <omitted.groups>no-such-tag</omitted.groups>
                 <locales.only/>
                 <test.jit/>
             </properties>
@@ -749,6 +758,7 @@
         <profile>
             <id>locales</id>
             <properties>
+                <omitted.groups>no-such-tag</omitted.groups>
                 <locales.groups/>
                 <locales.skip>false</locales.skip>
             </properties>
@@ -774,6 +784,7 @@
         <profile>
             <id>fuzz</id>
             <properties>
+                <omitted.groups>no-such-tag</omitted.groups>
                 <test>*FuzzTest</test>
                 <test.jit/>
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>

@@ -19,6 +19,7 @@ class DiskLimitTest {
     @TempDir Path directory;
 
     @Test
+    @Tag("long")
     void put_atTheLimit_isRefusedUntilADeletion() {
         try (var disk = new DiskUse(directory);
                 LogKV store = LogKV.open(directory, LIMITED)) {

@@ -124,7 +124,7 @@ class DevScriptTest {
         create("server/src/test/java/a/NewTest.java", "");
         assertThat(dev("check").output)
                 .contains("-pl server spotless:apply", "-pl server -am", "(server/src/test)")
-                .contains("-Domitted.groups=slow", "-Dtest=style/**/*Test");
+                .contains("-Domitted.groups=slow,long", "-Dtest=style/**/*Test");
 
         create("engine/src/main/java/Main.java", "changed");
         assertThat(shell("git checkout -b topic && " + commit).status).isZero();

@@ -92,6 +92,7 @@ class CommandFuzzTest {
     private long accepted;
 
     @Test
+    @Tag("long")
     void everyCommand_randomArguments_getsOneReplyAndNoInternalError() {
         var commands = new LinkedHashMap<String, Map<String, Object>>();
         collect(server.client().send("COMMAND", "DOCS").readTree(), commands);

@@ -126,6 +126,7 @@ class NodeStartupTest {
     }
 
     @Test
+    @Tag("long")
     void clusterCertificate_ofAnotherAuthority_isNotTrusted() throws Exception {
         Path own = TestIdentity.server().write(temp);
         Path other = TestIdentity.client().write(temp);

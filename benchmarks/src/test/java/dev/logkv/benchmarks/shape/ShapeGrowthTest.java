@@ -54,6 +54,7 @@ class ShapeGrowthTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("long")
     void workPerStep_longRun_isAtMostTwiceThatOfAShortRun(String shape, @TempDir Path directory) {
         int smallSteps = Math.max(SMALL_STEPS, Shapes.named(shape).stepsMin());
         int largeSteps = SIZE_RATIO * smallSteps;

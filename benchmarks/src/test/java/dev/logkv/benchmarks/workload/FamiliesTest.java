@@ -33,6 +33,7 @@ class FamiliesTest {
 
     @ParameterizedTest
     @MethodSource("families")
+    @Tag("long")
     void family_logkv_reportsAllItsWorkloads(String name) throws IOException {
         reportsAllItsWorkloads(LOGKV, Families.named(name));
     }

@@ -35,6 +35,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("long")
     void demo_ofAFile_usesItsTrades() throws Exception {
         Path trades = Path.of(Cli.class.getResource("trades.csv").toURI());
 

@@ -50,6 +50,7 @@ class BootstrapTest {
     private NodeAddress advertised;
 
     @Test
+    @Tag("long")
     void peers_startedKilledAndWipedInAnyOrder_formOneCluster() throws Exception {
         nodes =
                 IntStream.range(0, 3)

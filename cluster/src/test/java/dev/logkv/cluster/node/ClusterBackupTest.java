@@ -28,6 +28,7 @@ class ClusterBackupTest {
     @TempDir Path root;
 
     @Test
+    @Tag("long")
     void backupAndFeed_replicaRebuiltFromASnapshot_continueOrFail() throws IOException {
         Backup backup = Backup.in(root.resolve("backups"));
         try (var cluster = new TestCluster(root, 1).grow(1)) {

@@ -26,6 +26,7 @@ class GrowthTest {
     @TempDir Path root;
 
     @Test
+    @Tag("long")
     void split_missedByAReplicaThatThenGetsASnapshot_keepsThatOnesVote() throws IOException {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             List<TestNode> followers = cluster.followers(0);
@@ -45,6 +46,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("long")
     void read_needsAMajorityButNoEntry_untilTheShardIsRecovered() {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             TestNode leader = cluster.put(0, "k", "v");
@@ -71,6 +73,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("long")
     void recover_fromAReplicaThatHasMissedASplit_stopsTheNodesThatHaveSeenIt() {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             TestNode survivor = cluster.followers(0).getFirst();
@@ -86,6 +89,7 @@ class GrowthTest {
     }
 
     @Test
+    @Tag("long")
     void recover_withASplitOnlyInTheLog_startsBothHalves() {
         try (var cluster = new TestCluster(root, 1).grow(1)) {
             TestNode leader = cluster.put(0, "k", "v");

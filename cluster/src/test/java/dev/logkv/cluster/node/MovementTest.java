@@ -21,6 +21,7 @@ class MovementTest {
     @TempDir Path root;
 
     @Test
+    @Tag("long")
     void join_leadersStoreIsCorruptUnnoticed_copiesAFollowers() throws IOException {
         try (var cluster = new TestCluster(root, 1).grow(1)) {
             String value = "will be corrupt".repeat(10_000);
@@ -33,6 +34,7 @@ class MovementTest {
     }
 
     @Test
+    @Tag("long")
     void maintain_memberStaysSilent_givesItsReplicasToASpareUntilItIsRemoved() {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             TestNode lost = cluster.put(0, "key", "v");
@@ -70,6 +72,7 @@ class MovementTest {
     }
 
     @Test
+    @Tag("long")
     void rebalanceAndRemove_fourNodes_moveTheReplicasWithTheirData() {
         try (var cluster = new TestCluster(root, SHARDS)) {
             IntStream.range(0, SHARDS).forEach(shard -> cluster.put(shard, "key", "of " + shard));

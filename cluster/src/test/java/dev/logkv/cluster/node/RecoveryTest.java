@@ -95,6 +95,7 @@ class RecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void recover_oneOfTwoNodes_waitsForTheOtherToStopAndShutsItOut() throws IOException {
         try (var cluster = new TestCluster(root, 1).grow(1)) {
             cluster.put(0, "key", "acknowledged");

@@ -124,6 +124,7 @@ class SingleNodeTest {
     }
 
     @Test
+    @Tag("long")
     void restart_storeIsAheadOfItsLog_dropsTheLogAndKeepsTheTerm() throws IOException {
         try (var cluster = new TestCluster(root, 1)) {
             TestNode node = cluster.put(0, "first", "1");

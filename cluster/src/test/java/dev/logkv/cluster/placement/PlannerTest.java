@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the assignment of replicas and leaders to members. */
@@ -64,6 +65,7 @@ class PlannerTest {
     }
 
     @Test
+    @Tag("long")
     void rebalance_anySize_endsWithCountsThatDifferByAtMostOne() {
         for (int shards : List.of(1, 2, 6, 7, 32)) {
             for (int nodes : List.of(1, 2, 4, 5, 11, 40)) {

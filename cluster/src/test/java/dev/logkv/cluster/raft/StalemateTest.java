@@ -25,6 +25,7 @@ class StalemateTest {
     @TempDir Path root;
 
     @Test
+    @Tag("long")
     void election_voterHasMissedTheCandidatesAdmission_succeeds() {
         try (var cluster = new TestCluster(root, 1).grow(3)) {
             TestNode founder = cluster.put(0, "key", "value");
@@ -44,6 +45,7 @@ class StalemateTest {
     }
 
     @Test
+    @Tag("long")
     void election_newcomerHasRestartedInAJointConfiguration_succeeds() throws IOException {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             cluster.put(0, "key", "value");

@@ -33,6 +33,7 @@ class WatchdogTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void step_leaderAppliesNothingAfterLongTimeouts_letsAnotherLead(@TempDir Path root) {
         try (var cluster = new TestCluster(root, 1).grow(2)) {
             TestNode leader = cluster.leader(0);

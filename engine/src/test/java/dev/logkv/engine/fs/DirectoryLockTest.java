@@ -123,6 +123,7 @@ class DirectoryLockTest {
     }
 
     @Test
+    @Tag("long")
     void lock_lineOfThisBuild_isHeldOnlyIfAllOfItFits() throws IOException {
         try (LockingProcess holder = LockingProcess.start(store, Then.READ)) {
             assertThat(holder.answer()).isEqualTo(LockingProcess.LOCKED);

@@ -108,6 +108,7 @@ class MemtableCursorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @Tag("long")
     void cursor_largeBatches_agreesWithModel(long seed) {
         Random random = new Random(seed);
         TestKeys keys = TestKeys.shape(random);
@@ -211,6 +212,7 @@ class MemtableCursorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    @Tag("long")
     void cursor_hotKeysInSeveralBatches_agreesWithModel(long seed) {
         Random random = new Random(seed);
         TestKeys keys = r -> new byte[] {(byte) (r.nextInt(10) < 9 ? 3 : r.nextInt(7))};

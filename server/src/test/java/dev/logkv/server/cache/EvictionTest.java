@@ -22,6 +22,7 @@ class EvictionTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void writes_atTheLimit_areRefusedUntilAPolicyEvicts() {
         ServerOptions options = ServerOptions.builder().port(0).diskBytesMax(BOUND).build();
         try (var disk = new DiskUse(directory);

@@ -96,6 +96,7 @@ class DiskFullTest extends StoreFailureSuite {
 
     @ParameterizedTest
     @ValueSource(strings = {"RENAME", "RENAMENX"})
+    @Tag("long")
     void rename_toLongNamesOnAFullDisk_leavesTheReserveToDeletes(String command) {
         int count = fill(i -> new Object[] {"SET", "key:" + i, value(2_000)});
         int renamed = fill(i -> new Object[] {command, "key:" + i, value(20_000)});
@@ -117,6 +118,7 @@ class DiskFullTest extends StoreFailureSuite {
 
     @ParameterizedTest
     @ValueSource(strings = {"FLUSHALL", "DEL filler", "PEXPIRE filler 1", "LTRIM filler 0 0"})
+    @Tag("long")
     void set_afterOneLargeDeletion_resumes(String deletion) {
         fill(_ -> new Object[] {"RPUSH", "filler", value(5_000)});
         assertReply(deletion).isIn("+OK", ":1");
@@ -142,6 +144,7 @@ class DiskFullTest extends StoreFailureSuite {
 
     /** Deletes need a little space too. If there is none, they must fail instead of waiting. */
     @Test
+    @Tag("long")
     void delete_noByteFree_failsAtOnceAndWorksAgainLater() throws IOException {
         String name = "k".repeat(900);
         int count = fill(i -> new Object[] {"SET", i + name, ""});

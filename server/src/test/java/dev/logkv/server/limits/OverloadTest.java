@@ -64,6 +64,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
+    @Tag("long")
     void request_manyHalfSentAtOnce_disconnectsTheLargest() {
         List<RespClient> clients = connect(FLOOD_MEGABYTES / 2);
         for (RespClient client : clients) {
@@ -127,6 +128,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
+    @Tag("long")
     void watch_tooManyKeysQueuedBehindAWait_disconnects() {
         RespClient client = server.connect().send("BLPOP", "list", 0);
         repeat(Effort.of(3, 20), i -> client.send(numbered("WATCH", 80_000 * i, 80_000)));
@@ -145,6 +147,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
+    @Tag("long")
     void blockingMove_manyClientsWithHugeArguments_disconnectsSome() {
         String destination = MEGABYTE.repeat(4);
         List<RespClient> clients = connect(FLOOD_MEGABYTES / 4);
@@ -207,6 +210,7 @@ class OverloadTest extends SmallHeapSuite {
 
     /** Each message is sent in a round of its own, and must not retain a buffer of its own. */
     @Test
+    @Tag("long")
     void publish_tinyMessagesToSubscribersThatNeverRead_takeLittleMemory() {
         int subscribers = Effort.of(4, 100);
         subscribe(subscribers);
@@ -248,6 +252,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
+    @Tag("long")
     void tracking_moreKeysThanFit_invalidatesTheOldest() {
         RespClient client = server.connect();
         client.run("HELLO 3");

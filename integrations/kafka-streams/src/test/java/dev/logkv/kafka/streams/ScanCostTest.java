@@ -20,6 +20,7 @@ import org.apache.kafka.streams.kstream.internals.SessionWindow;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.state.SessionStore;
 import org.apache.kafka.streams.state.WindowStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class ScanCostTest {
     /** With the shorter keys, the head of the stored key ends before, in or after the time. */
     @ParameterizedTest
     @ValueSource(ints = {-24, -20, -18, -15, -8, 5_000})
+    @Tag("long")
     void read_ofOneLongKey_seeksItsTime(int beyondHead) {
         Bytes key = key("k".repeat(LongKeys.HEAD_BYTES + beyondHead));
         WindowStore<Bytes, byte[]> windows = windows();

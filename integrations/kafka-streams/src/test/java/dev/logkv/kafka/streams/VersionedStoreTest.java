@@ -55,6 +55,7 @@ class VersionedStoreTest {
     /** The model maps each start time to its value, or to null for a deletion. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void store_hasWhatItsModelHas(boolean isTransactional) {
         Random random = new Random(3);
         Duration history = Duration.ofMinutes(10);

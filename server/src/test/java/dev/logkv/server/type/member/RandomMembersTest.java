@@ -29,6 +29,7 @@ class RandomMembersTest {
         "HSET, HDEL, HRANDFIELD, -20",
         "HSET, HDEL, HRANDFIELD, -2000"
     })
+    @Tag("long")
     void sample_afterDeletions_isUniform(String add, String remove, String sample, int count) {
         int size = 200;
         Transcript.fill(server, add + " k", 1_000, i -> add.equals("SADD") ? "" + i : i + " " + i);

@@ -28,6 +28,7 @@ class RankTest {
     /** With one score, the lexicographic commands are defined. The last size needs three levels. */
     @ParameterizedTest
     @CsvSource({"3000, 1", "3000, 20", "40000, 1000000"})
+    @Tag("long")
     void queries_betweenRandomChanges_agreeWithASortedList(int size, int scores) {
         add(size, scores);
         for (int step = 0; step < 80; step++) {

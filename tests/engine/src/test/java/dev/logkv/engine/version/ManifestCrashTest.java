@@ -42,6 +42,7 @@ class ManifestCrashTest {
     private @Nullable Throwable failure;
 
     @Test
+    @Tag("long")
     void recover_anyCrash_findsTheVersionBeforeOrAfter() throws IOException {
         for (long seed = 1; seed <= Effort.of(1, 2); seed++) {
             try (SimulatedFileSystem fs =

@@ -45,6 +45,7 @@ class ManifestFaultTest {
 
     @ParameterizedTest
     @EnumSource(Faults.Kind.class)
+    @Tag("long")
     void install_severalCallsFail_nextEditSettlesIt(Faults.Kind kind) throws IOException {
         for (FileOperation operation : FileOperation.values()) {
             for (int nth = 1; run(operation, nth, nth + 2, kind) > 0; nth++) {

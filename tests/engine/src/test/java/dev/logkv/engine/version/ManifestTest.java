@@ -55,6 +55,7 @@ class ManifestTest {
     }
 
     @Test
+    @Tag("long")
     void recover_manyEdits_areFoundAgainAfterAnyOfThem() throws IOException {
         RandomEdits edits = new RandomEdits(8);
         Version version = Version.EMPTY;

@@ -281,6 +281,7 @@ class StoreOrderTest {
     }
 
     @Test
+    @Tag("long")
     void estimateCount_fewAreExact_manyAreClose() {
         assertThat(db.estimateCount(Range.all())).isZero();
         int count = 40_000;

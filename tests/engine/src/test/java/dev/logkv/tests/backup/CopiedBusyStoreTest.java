@@ -46,6 +46,7 @@ class CopiedBusyStoreTest {
     private int written;
 
     @Test
+    @Tag("long")
     void open_copyOfABusyStore_isWholeOrRefused() throws IOException {
         int whole = 0;
         int usedAgain = 0;

@@ -49,6 +49,7 @@ class LinkedBusyStoreTest {
     /** Covers segments that are copied in one chunk and in several. */
     @ParameterizedTest
     @CsvSource({"4096, 30", "65536, 30", "524288, 8"})
+    @Tag("long")
     void open_whileTheOtherIsWritten_findsAStateThatItHad(int segmentBytes, int rounds)
             throws IOException {
         Options options = Options.builder().segmentBytes(segmentBytes).freeSpaceFloor(0).build();

@@ -63,6 +63,7 @@ class LinkedStoreTest {
 
     @ParameterizedTest
     @CsvSource({"original, copy, false", "copy, original, false", "original, copy, true"})
+    @Tag("long")
     void write_toOne_leavesTheOtherAsItIs(String first, String second, boolean wasKilled)
             throws IOException {
         Path original = temp.resolve("original");

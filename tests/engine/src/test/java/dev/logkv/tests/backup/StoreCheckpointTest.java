@@ -61,6 +61,7 @@ class StoreCheckpointTest {
     }
 
     @Test
+    @Tag("long")
     void checkpoint_atAnyTime_hasWhatTheStoreHadAndGoesItsOwnWay() throws IOException {
         Set<UUID> branches = new HashSet<>(Set.of(Version.TRUNK));
         try (LogKV db = TreeStore.open(temp.resolve("store"))) {

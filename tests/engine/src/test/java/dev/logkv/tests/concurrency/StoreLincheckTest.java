@@ -61,6 +61,7 @@ public class StoreLincheckTest {
      * seeded bug from another test's class loader into the real engine.
      */
     @Test
+    @Tag("long")
     void programs_onThreeThreads_areLinearizable(@TempDir Path directory) throws IOException {
         List<String> options =
                 List.of(

@@ -187,6 +187,7 @@ class LocalCorruptionTest {
     }
 
     @Test
+    @Tag("long")
     void overwrites_nearlyFullDisk_reclaimTheQuarantinedValues() throws IOException {
         int keys = 10 * KEYS;
         for (int i = 0; i < keys; i++) {

@@ -72,6 +72,7 @@ class RepairOfTablesTest {
     }
 
     @Test
+    @Tag("long")
     void anyBitFlipped_outsideOfDataAndRangeDeletions_losesNothing() throws IOException {
         for (DamagedStore store : stores()) {
             SortedMap<String, SortedMap<String, String>> whole = store.content();

@@ -85,6 +85,7 @@ class VerifyTest {
     }
 
     @Test
+    @Tag("long")
     void anyByteFlipped_namesTheFile() throws IOException {
         int problems = 0;
         int notes = 0;
@@ -140,6 +141,7 @@ class VerifyTest {
     }
 
     @Test
+    @Tag("long")
     void storeThatOpensAndReads_isSound_andNoOther() throws IOException {
         int sound = 0;
         for (DamagedStore store : SmallTrees.all()) {
@@ -170,6 +172,7 @@ class VerifyTest {
     }
 
     @Test
+    @Tag("long")
     void anyFileMissingOrShortened_isFound() throws IOException {
         for (DamagedStore store : SmallTrees.all()) {
             for (String name : store.needed()) {

@@ -65,6 +65,7 @@ class CallKillTest {
     }
 
     @Test
+    @Tag("long")
     void kill_atTheNthCall_losesNothingThatWasAcknowledged() throws IOException {
         List<Plan> plans = new ArrayList<>();
         SplittableRandom random = new SplittableRandom(SEED);
@@ -88,6 +89,7 @@ class CallKillTest {
     }
 
     @Test
+    @Tag("long")
     void kill_writerThatDeletesTablesTooEarly_isNoticed() throws IOException {
         SeededBug bug = SeededBugs.named("merged tables are deleted before the edit is durable");
         classPath = PatchedEngine.classPathWith(bug, directory.resolve("patched"));

@@ -46,6 +46,7 @@ class FullDeviceCrashTest {
     private int images;
 
     @Test
+    @Tag("long")
     void open_onAFullDevice_keepsWhatItFindsWhenThePowerFails() {
         TreeWorkloads.all(SEED).forEach(this::run);
         System.out.printf(

@@ -39,6 +39,7 @@ class FailingPagesTest {
 
     @ParameterizedTest
     @CsvSource({"-XX:TieredStopAtLevel=1, LZ4", "-XX:TieredStopAtLevel=4, NONE"})
+    @Tag("long")
     void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler, String compression)
             throws IOException {
         List<String> options = new ArrayList<>(COMPILED);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class HeapFaultTest {
 
     @Test
+    @Tag("long")
     void heapRunsOut_anywhereInAWrite_nothingIsLostAndNobodyWaits() {
         Throwable found = PatchedEngine.withHeapFaults().run("heap");
         if (found != null) {

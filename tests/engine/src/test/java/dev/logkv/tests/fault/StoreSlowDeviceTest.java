@@ -75,6 +75,7 @@ class StoreSlowDeviceTest {
     }
 
     @Test
+    @Tag("long")
     void put_deviceHangs_isRefusedAfterTheTimeoutAndGoesOnWhenItWorksAgain() {
         assertThatThrownBy(this::putForEver)
                 .isInstanceOf(LogKVException.Io.class)
@@ -98,6 +99,7 @@ class StoreSlowDeviceTest {
     }
 
     @Test
+    @Tag("long")
     void write_defersThrottling_isToldToWaitAndThenRefusedAtOnce() {
         assertThat(db.writeDelay()).isZero();
         boolean[] wasDelayed = {false};

@@ -32,6 +32,7 @@ class StoreStackTest {
     private int overflows;
 
     @Test
+    @Tag("long")
     void put_whereTheStackEnds_leavesTheStoreWritable() throws InterruptedException {
         try (LogKV db = LogKV.open(temp)) {
             for (int i = 0; i < THREADS; i++) {
@@ -52,6 +53,7 @@ class StoreStackTest {
     /** Retrying one frame higher each time moves the overflow through every call of the write. */
     @ParameterizedTest
     @ValueSource(strings = {"put", "batch", "synced", "flush"})
+    @Tag("long")
     void write_overflowsAtEveryDepthWhileAnotherThreadWrites_releasesTheLock(String kind)
             throws Exception {
         try (quiet;

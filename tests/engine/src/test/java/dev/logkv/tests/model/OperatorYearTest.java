@@ -46,6 +46,7 @@ class OperatorYearTest {
 
     /** The even seeds encrypt their backups. */
     @Test
+    @Tag("long")
     void year_inAFaultyObjectStore_hasIntactBackupsAtEveryRequest() {
         try (QuietLog _ = new QuietLog()) {
             for (int i = 0; i < SEEDS; i++) {

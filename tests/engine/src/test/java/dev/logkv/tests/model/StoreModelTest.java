@@ -66,6 +66,7 @@ class StoreModelTest {
 
     /** Each stream runs under one set of options, which its seed selects. */
     @Test
+    @Tag("long")
     void deleteHeavyOperations_equalTheModel() throws Exception {
         runStreams(
                 DELETE_HEAVY_STREAMS,
@@ -159,6 +160,7 @@ class StoreModelTest {
     }
 
     @Test
+    @Tag("long")
     void randomOperations_onTheRealDisk_equalTheModel(@TempDir Path directory) throws IOException {
         RandomOperations operations = new RandomOperations(SEED, false);
         List<Integer> numbers = IntStream.range(0, DISK_OPERATIONS).boxed().toList();

@@ -73,6 +73,7 @@ class OtherSystemsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void realDiskTests_onStandIn_pass(StandIn system) throws IOException {
         String selection = System.getProperty("logkv.systems.tests", QUICK);
         List<String> options = new ArrayList<>(system.jvmOptions());

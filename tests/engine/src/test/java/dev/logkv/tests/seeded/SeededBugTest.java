@@ -33,6 +33,7 @@ class SeededBugTest {
     private final LongAdder noticed = new LongAdder();
 
     @Test
+    @Tag("long")
     void suites_engineWithOneMistake_noticeIt() {
         List<SeededBug> bugs = new ArrayList<>();
         List<SeededBug> all = SeededBugs.all();
@@ -63,6 +64,7 @@ class SeededBugTest {
     }
 
     @Test
+    @Tag("long")
     void suites_engineAsItIs_findNothing() {
         List<String> suites =
                 SeededBugs.all().stream()

@@ -119,6 +119,7 @@ class HeadroomTest {
         "700000, false",
         "700000, true"
     })
+    @Tag("long")
     void headroomBytes_afterDeletingATenth_recovers(int valueBytes, boolean asRange) {
         openSmall();
         int count = fill(valueBytes);
@@ -137,6 +138,7 @@ class HeadroomTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 5_000, 20_000})
+    @Tag("long")
     void headroomBytes_afterDeletingEveryEighthKey_recovers(int valueBytes) {
         openSmall();
         int count = fill(valueBytes);
@@ -202,6 +204,7 @@ class HeadroomTest {
 
     @ParameterizedTest
     @CsvSource({"200, 50", "1000, 65", "20000, 65"})
+    @Tag("long")
     void headroomBytes_overwritesOfDataThatFits_neverStaysLow(int valueBytes, int percent) {
         openSmall();
         int keys = (int) (DISK_BYTES * percent / 100 / (valueBytes + 16));
@@ -237,6 +240,7 @@ class HeadroomTest {
 
     @ParameterizedTest
     @CsvSource({"16, true", "200, false", "200, true", "20000, false", "20000, true"})
+    @Tag("long")
     void useDeletionReserve_deletesWithACounter_emptyAFullStore(int valueBytes, boolean noFloor) {
         fs.limit(DISK_BYTES / Effort.of(4, 1));
         open(noFloor ? Options.builder().freeSpaceFloor(0) : Options.builder());

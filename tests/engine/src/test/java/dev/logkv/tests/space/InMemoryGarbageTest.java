@@ -22,6 +22,7 @@ class InMemoryGarbageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 4_000}) // in tables, and in the value log
+    @Tag("long")
     void put_overwritesForLong_keepsGarbageBounded(int valueBytes) {
         int keys = LIVE_BYTES / valueBytes;
         byte[] value = new byte[valueBytes];

@@ -36,6 +36,7 @@ class ManyStoresTest {
     @TempDir Path root;
 
     @Test
+    @Tag("long")
     void open_manyStores_shareEightThreadsAndTakeLittle() throws IOException {
         List<String> options = List.of("-Xmx128m");
         try (ChildJvm program =
@@ -65,6 +66,7 @@ class ManyStoresTest {
     }
 
     @Test
+    @Tag("long")
     void own_memoryBudget_isForAllStoresTogether() {
         long budget = 8 << 20;
         Options options = Options.builder().resources(Resources.own(budget)).build();

@@ -32,6 +32,7 @@ class RangeCompactionModelTest {
     private record Held(Snapshot snapshot, Map<Integer, Integer> content) {}
 
     @Test
+    @Tag("long")
     void compactRange_betweenWritesAndSnapshots_changesNoRead() {
         for (int seed = 1; seed <= Effort.of(3, 100); seed++) {
             try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();

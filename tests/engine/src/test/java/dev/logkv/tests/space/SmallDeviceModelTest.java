@@ -52,6 +52,7 @@ class SmallDeviceModelTest {
     }
 
     @Test
+    @Tag("long")
     void anyOperations_dataTakesPartOfASmallDevice_allArePossible() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             new Device(seed).run();

@@ -52,6 +52,7 @@ class StoreDiskFullTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void put_atTheFloor_isRefusedUntilSpaceIsFreed(Durability durability) throws IOException {
         try (SmallDevice device = SmallDevice.mount(DEVICE_BYTES)) {
             Path filler = fill(device, FLOOR_BYTES);
@@ -82,6 +83,7 @@ class StoreDiskFullTest {
     /** There is no free-space floor, and another file takes all remaining space. */
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void put_onFullDevice_isRefusedUntilSpaceIsFreed(Durability durability) throws IOException {
         try (SmallDevice device = SmallDevice.mount(DEVICE_BYTES)) {
             Path directory = device.root().resolve("store");

@@ -174,6 +174,7 @@ class StoreSpaceTest {
 
     /** Sweeps the disk size in small steps, from barely enough to plenty. */
     @Test
+    @Tag("long")
     void deviceFull_anywhereInAFlushOrMerge_readsGoOnAndWritesResume() {
         int refused = 0;
         for (long room = 88 << 10; room < 168 << 10; room += 1_000 + random.nextInt(800)) {

@@ -29,6 +29,7 @@ class TransactionHistoryTest {
 
     /** Fewer, because each transaction makes hundreds of calls. */
     @Test
+    @Tag("long")
     void deleteHeavyHistories_readAndConflictLikeTheModel() {
         run(COUNT / 20, OF_ONE_STORE / 10, DeleteHeavyTransactions::history);
     }

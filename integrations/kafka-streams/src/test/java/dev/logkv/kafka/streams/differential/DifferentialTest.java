@@ -74,6 +74,7 @@ class DifferentialTest {
 
     @ParameterizedTest(name = "{0}, seed {1}")
     @MethodSource("runs")
+    @Tag("long")
     void results_equalThoseOfRocksDB(Shape shape, long seed) {
         long mixed = new SplittableRandom(seed * 100 + shape.ordinal()).nextLong();
         List<String> expected = run(StoreFamily.ROCKSDB, shape, mixed);

@@ -81,6 +81,7 @@ class SplitTest {
     }
 
     @Test
+    @Tag("long")
     void split_underWrites_countsEveryKeyOnceAndCanBeRestored() {
         TestNode node = cluster.start(1, 1).getFirst();
         TestNode restored = cluster.newNode();

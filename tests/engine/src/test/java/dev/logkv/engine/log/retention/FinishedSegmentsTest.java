@@ -240,6 +240,7 @@ class FinishedSegmentsTest {
     }
 
     @Test
+    @Tag("long")
     void hold_onAFullDevice_goesBeforeAnyWriteIsRefused() throws IOException {
         Hold hold = hold("reader");
         fs.limit(1 << 20);

@@ -74,6 +74,7 @@ public class HoldCrashTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     public void crash_anywhere_keepsTheHoldAndItsLog(FsyncReach reach) throws IOException {
         SimulatedFileSystem fs =
                 SimulatedFileSystem.crashable(

@@ -67,6 +67,7 @@ class HoldModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Tag("long")
     void files_afterRandomChanges_areThoseThatAreHeld(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         int lost = 0;

@@ -60,6 +60,7 @@ public class BatchReaderModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("long")
     public void next_whileOthersWrite_givesEveryDurableBatchOnce(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         try (Directory directory = fs.openDirectory(SimulatedStore.PATH)) {
