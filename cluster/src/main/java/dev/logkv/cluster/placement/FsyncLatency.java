@@ -11,6 +11,9 @@ public final class FsyncLatency {
     /** A single fsync counts once it has waited for this long, and until the next one ends. */
     private static final long OUTLIER_MILLIS = 2_000;
 
+    /** A single fsync that has ended, even with an error, does not show that the disk hangs. */
+    private static final long LAST_MILLIS_MAX = Topology.Member.HUNG_FSYNC_MILLIS - 1;
+
     private final NodeClock clock;
     private final long[] recentMillis = new long[3];
     private int next;
@@ -37,7 +40,10 @@ public final class FsyncLatency {
      */
     public synchronized long millis() {
         long median = Arrays.stream(recentMillis).sorted().toArray()[1];
-        long last = recentMillis[Math.floorMod(next - 1, recentMillis.length)];
+        long last =
+                Math.min(
+                        LAST_MILLIS_MAX,
+                        recentMillis[Math.floorMod(next - 1, recentMillis.length)]);
         long waited = waitedMillis();
         long longer = Math.max(last, waited);
         return Math.max(median, longer >= OUTLIER_MILLIS ? longer : Math.min(last, waited));

@@ -136,6 +136,14 @@ class ProgressTest {
     }
 
     @Test
+    void fsyncs_oneThatFails_countsAsSlowButNotAsHanging() {
+        view.fsyncs().end(true);
+
+        assertThat(view.mayLead()).isFalse();
+        assertThat(view.fsyncs().millis()).isLessThan(5_000);
+    }
+
+    @Test
     void fsyncs_thatFailAtOnce_countAsHanging() {
         view.fsyncs().end(true);
         view.fsyncs().end(true);
