@@ -35,6 +35,13 @@
             <artifactId>logkv-lua</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Puts the elections of Ratis into the nodes' logs. -->
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-jdk14</artifactId>
+            <version>${slf4j.version}</version>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>org.jetbrains.lincheck</groupId>
             <artifactId>lincheck</artifactId>
