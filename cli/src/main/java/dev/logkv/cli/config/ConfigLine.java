@@ -44,7 +44,10 @@ record ConfigLine(String name, String rest) {
     /** Returns the value, or throws {@link IllegalArgumentException}. */
     String value() {
         if (!hasValue()) {
-            throw new IllegalArgumentException(name + " needs a value");
+            throw new IllegalArgumentException(
+                    name
+                            + " needs a value"
+                            + (rest.isEmpty() ? "" : "; one that begins with # needs quotes"));
         }
         char first = rest.charAt(0);
         if (first == '"' || first == '\'') {

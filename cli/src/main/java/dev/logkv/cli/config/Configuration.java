@@ -3,9 +3,11 @@ package dev.logkv.cli.config;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.PasswordSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -13,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -26,6 +30,11 @@ import picocli.CommandLine.ParameterException;
 public final class Configuration {
 
     private static final String PASSWORD_FILE = "password-file";
+    private static final Set<String> AUTHENTICATION =
+            Set.of(Schema.PASSWORD, PASSWORD_FILE, "acl-file");
+
+    /** A path that relies on a shell. Taken literally, it would put data into the wrong place. */
+    private static final Pattern UNEXPANDED = Pattern.compile("^~(/|$)|(^|/)\\$[{(A-Za-z_]");
 
     private final CommandLine command;
     private final Schema schema;
@@ -72,16 +81,20 @@ public final class Configuration {
     private void collect(@Nullable Path file, Map<String, String> environment, Streams streams)
             throws IOException {
         Map<String, Setting> flags = flags();
-        Set<String> flagNames = new HashSet<>(flags.keySet());
+        Set<String> given = new HashSet<>(flags.keySet());
         String named = environment.getOrDefault(Variables.CONFIG, "").strip();
         if (file != null) {
-            flagNames.add("config");
+            given.add("config");
             settings.putAll(ConfigFile.read(new InputFile(file), schema, streams));
         } else if (!named.isEmpty()) {
             settings.putAll(ConfigFile.read(existingFile(named), schema, streams));
         }
         var variables = new Variables(environment, schema);
-        variables.checkNames(flagNames, streams::say);
+        if (Stream.of(flags, settings, variables.settings())
+                .anyMatch(source -> !Collections.disjoint(source.keySet(), AUTHENTICATION))) {
+            given.add(Schema.PASSWORD);
+        }
+        variables.check(given, streams::say);
         variables
                 .settings()
                 .forEach(
@@ -172,6 +185,10 @@ public final class Configuration {
         if (text.contains("\ufffd")) {
             throw invalid(
                     setting, "the locale cannot decode it; use a UTF-8 locale (LC_ALL=C.UTF-8)");
+        }
+        if ((argument.type() == Path.class || argument.type() == BackupLocation.class)
+                && UNEXPANDED.matcher(text).find()) {
+            throw invalid(setting, "~ and variables are not expanded here; write the path out");
         }
         if (schema.isSwitch(setting.name())) {
             if (!text.equals(Schema.YES) && !text.equals(Schema.NO)) {

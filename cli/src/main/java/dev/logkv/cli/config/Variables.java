@@ -42,6 +42,11 @@ final class Variables {
             Pattern.compile(
                     ".*\\d|.*-[a-z]|bin|kind|done|[ar]sync|shard|https-(port|host)|(dir|port|zone|backup|config)s");
 
+    /** Other programs' names for the password. Ignoring one would leave the server without it. */
+    private static final Pattern PASSWORD_LIKE = Pattern.compile("requirepass|pass(wd)?");
+
+    private static final Pattern QUOTED = Pattern.compile("(?s)([\"']).*\\1");
+
     private final Schema schema;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, String> unknown = new TreeMap<>();
@@ -64,20 +69,30 @@ final class Variables {
     }
 
     /**
-     * Fails for a mistyped name, and warns about other unknown ones.
+     * Fails for a mistyped name, and warns about other unknown ones and about quoted values.
      *
-     * @param flags the settings on the command line. A variable that resembles one of them would
-     *     have no effect anyway, and is probably how a script passes that flag
+     * @param given the settings that a mistyped variable would not change. One that resembles them
+     *     is probably how a script passes the value
      */
-    void checkNames(Set<String> flags, Consumer<String> warnings) {
+    void check(Set<String> given, Consumer<String> warnings) {
+        for (Setting setting : settings.values()) {
+            if (QUOTED.matcher(String.join(" ", setting.values())).matches()) {
+                warnings.accept(
+                        "warning: the quotes in %s are part of its value"
+                                .formatted(setting.origin()));
+            }
+        }
         List<String> names = new ArrayList<>(schema.names());
         names.add(nameOf(CONFIG));
         unknown.forEach(
                 (variable, value) -> {
                     String name = nameOf(variable);
-                    Optional<String> meant = Spelling.correction(name, names);
+                    Optional<String> meant =
+                            PASSWORD_LIKE.matcher(name).matches()
+                                    ? Optional.of(Schema.PASSWORD)
+                                    : Spelling.correction(name, names);
                     if (meant.isPresent()
-                            && !flags.contains(meant.get())
+                            && !given.contains(meant.get())
                             && isTypo(name, meant.get(), value)) {
                         throw CommandFailure.usage(
                                 "unknown variable %s; did you mean %s? If not, unset it"

@@ -156,6 +156,10 @@ class ConfigurationTest {
             max-disk 999999999T       | too large
             password "hunter2         | closing quote
             password hunter2 #x       | needs quotes
+            password #hunter2         | begins with # needs quotes
+            backup ~/backups          | not expanded
+            backup s3://$BUCKET/a     | not expanded
+            acl-file ${HOME}/acl      | not expanded
             password ""               | is empty
             port 70000                | between 0 and 65535
             election-timeout 1ms      | between 200
@@ -197,6 +201,12 @@ class ConfigurationTest {
                         "did you mean LOGKV_SCRIPTS?",
                         "PASWORD=x",
                         "did you mean LOGKV_PASSWORD?",
+                        "PASSWD=x",
+                        "did you mean LOGKV_PASSWORD?",
+                        "REQUIREPASS=x",
+                        "did you mean LOGKV_PASSWORD?",
+                        "DIR=~",
+                        "LOGKV_DIR: invalid value for dir: ~ and variables are not expanded",
                         "CONFG=x",
                         "did you mean LOGKV_CONFIG?",
                         "CONFIG=missing.conf",
@@ -207,6 +217,35 @@ class ConfigurationTest {
                         (variable, problem) ->
                                 assertThatThrownBy(() -> apply("", variable))
                                         .hasMessageContaining(problem));
+    }
+
+    @Test
+    void otherNameForThePassword_whenClientsAuthenticateAnyway_getsOnlyAWarning()
+            throws IOException {
+        apply("password-file f", "PASS=x");
+        apply("", "PASSWD=x PASSWORD=x");
+        apply("", "REQUIREPASS=x", "--acl-file=f");
+
+        assertThat(warnings.toString(UTF_8).lines())
+                .hasSize(3)
+                .allMatch(line -> line.contains("is ignored"));
+    }
+
+    @Test
+    void variable_withQuotes_keepsThemWithAWarning() throws IOException {
+        assertThat(apply("", "PASSWORD='hunter2' DIR=\"a\" ZONE=a'b'").password())
+                .isEqualTo("'hunter2'");
+
+        assertThat(warnings.toString(UTF_8))
+                .contains("quotes in LOGKV_PASSWORD", "quotes in LOGKV_DIR")
+                .doesNotContain("hunter2", "LOGKV_ZONE");
+    }
+
+    @Test
+    void peers_separatedBySpaces_areAccepted() {
+        Cli.Result result = check("cluster-peers 127.0.0.1:7001 127.0.0.1:7002, 127.0.0.1:7003");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
     @Test
