@@ -32,9 +32,6 @@ final class Leadership {
     /** The time for the round that has begun to be appended, so that it is not refused. */
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
-    /** After a failed handover that was only for balance, the next is tried after this time. */
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** A successor has answered within this time, and lacks at most this many entries. */
     private static final long SUCCESSOR_SILENCE_MILLIS_MAX = 600;
 
@@ -47,15 +44,15 @@ final class Leadership {
     private final ClusterView view;
     private final NodeClock clock;
     private final ReplicaListener listener;
+    private final BalanceDelay delay;
     private CompletableFuture<?> reconfiguration = CompletableFuture.completedFuture(true);
-    private long balanceNanos;
 
     Leadership(ShardReplica replica, ClusterView view, NodeClock clock, ReplicaListener listener) {
         this.replica = replica;
         this.view = view;
         this.clock = clock;
         this.listener = listener;
-        balanceNanos = clock.nanos();
+        delay = new BalanceDelay(clock);
     }
 
     /**
@@ -65,17 +62,16 @@ final class Leadership {
      */
     void step(boolean mustLeave) {
         standIfFirst();
-        if (!replica.leads()) {
+        boolean leads = replica.leads();
+        delay.observe(leads || view.reports().leader(replica.shard()) != null);
+        if (!leads) {
             return;
         }
         Placement placement = view.placement();
         List<String> assigned = placement.replicas().get(replica.shard());
         String preferred = placement.preferredLeader(replica.shard());
         boolean leaves = mustLeave || !view.mayLead() || !assigned.contains(view.id());
-        boolean balances =
-                preferred != null
-                        && !preferred.equals(view.id())
-                        && clock.nanos() - balanceNanos >= 0;
+        boolean balances = preferred != null && !preferred.equals(view.id()) && delay.isOver();
         if ((leaves || balances)
                 && reconfiguration.isDone()
                 && replica.configuration().isStable()) {
@@ -146,7 +142,9 @@ final class Leadership {
                             .orTimeout(2 * HANDOVER_MILLIS_MAX, TimeUnit.MILLISECONDS)
                             .exceptionally(_ -> false)
                             .join();
-            balanceNanos = clock.nanos() + (succeeded ? 0 : RETRY_NANOS);
+            if (!succeeded) {
+                delay.handoverFailed();
+            }
         } finally {
             replica.setSuspended(false);
             listener.changed();

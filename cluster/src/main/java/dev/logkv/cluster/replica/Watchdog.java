@@ -28,10 +28,14 @@ final class Watchdog {
     private static final long TIMEOUT_MILLIS_MAX = 20_000;
     private static final int DOUBLINGS_MAX = 3;
 
+    /** The first elections after a start count as this many failed terms. */
+    private static final int COLD_TERMS = 4;
+
     private final ShardReplica replica;
     private final Duration electionTimeout;
     private final ClusterView view;
     private final NodeClock clock;
+    private boolean wasLed;
     private long ledTerm;
     private long appliedIndex;
     private long progressNanos;
@@ -49,6 +53,7 @@ final class Watchdog {
         RaftGroup group = replica.group();
         replica.checkTimeout();
         if (view.reports().leader(replica.shard()) != null) {
+            wasLed = true;
             ledTerm = group.term();
         }
         long quorumMillis = quorumFsyncMillis();
@@ -57,7 +62,7 @@ final class Watchdog {
                 timeoutMillis(
                         electionTimeout.toMillis(),
                         Math.max(quorumMillis, view.fsyncs().millis()),
-                        group.term() - ledTerm));
+                        backoffTerms(wasLed, group.term() - ledTerm)));
         stepDownIfStuck(
                 stuckMillis(electionTimeout.toMillis(), quorumMillis, group.term() - ledTerm));
     }
@@ -69,6 +74,14 @@ final class Watchdog {
     static long stuckMillis(long configuredMillis, long fsyncMillis, long failedTerms) {
         long base = Math.max(STUCK_MILLIS_MIN, 2 * timeoutMillis(configuredMillis, fsyncMillis, 0));
         return base << Math.clamp(failedTerms, 0, DOUBLINGS_MAX);
+    }
+
+    /**
+     * Returns the failed terms that the timeout allows for. After a start, the first leader needs
+     * time to load code and to connect. The wait for the first candidate stays short.
+     */
+    static long backoffTerms(boolean wasLed, long failedTerms) {
+        return wasLed || failedTerms == 0 ? failedTerms : Math.max(failedTerms, COLD_TERMS);
     }
 
     /** Returns a timeout that allows for the fsyncs, and doubles with every second failed term. */

@@ -24,6 +24,16 @@ class WatchdogTest {
     }
 
     @Test
+    void backoffTerms_noLeaderSinceTheStart_lengthensTheTimeoutFromTheFirstElection() {
+        assertThat(Watchdog.timeoutMillis(600, 0, Watchdog.backoffTerms(false, 0))).isEqualTo(600);
+        assertThat(Watchdog.timeoutMillis(600, 0, Watchdog.backoffTerms(false, 1)))
+                .isEqualTo(2_400);
+        assertThat(Watchdog.timeoutMillis(600, 0, Watchdog.backoffTerms(false, 6)))
+                .isEqualTo(4_800);
+        assertThat(Watchdog.timeoutMillis(600, 0, Watchdog.backoffTerms(true, 1))).isEqualTo(600);
+    }
+
+    @Test
     void stuckMillis_termsWithoutAServingLeader_doublesUpToALimit() {
         assertThat(Watchdog.stuckMillis(600, 0, 0)).isEqualTo(4_000);
         assertThat(Watchdog.stuckMillis(600, 700, 0)).isEqualTo(5_600);
