@@ -34,7 +34,7 @@ public final class Configuration {
             Set.of(Schema.PASSWORD, PASSWORD_FILE, "acl-file");
 
     /** A path that relies on a shell. Taken literally, it would put data into the wrong place. */
-    private static final Pattern UNEXPANDED = Pattern.compile("^~(/|$)|(^|/)\\$[{(A-Za-z_]");
+    private static final Pattern UNEXPANDED = Pattern.compile("^~|\\$[{(A-Za-z_]");
 
     private final CommandLine command;
     private final Schema schema;
@@ -81,20 +81,19 @@ public final class Configuration {
     private void collect(@Nullable Path file, Map<String, String> environment, Streams streams)
             throws IOException {
         Map<String, Setting> flags = flags();
-        Set<String> given = new HashSet<>(flags.keySet());
+        Set<String> flagNames = new HashSet<>(flags.keySet());
         String named = environment.getOrDefault(Variables.CONFIG, "").strip();
         if (file != null) {
-            given.add("config");
+            flagNames.add("config");
             settings.putAll(ConfigFile.read(new InputFile(file), schema, streams));
         } else if (!named.isEmpty()) {
             settings.putAll(ConfigFile.read(existingFile(named), schema, streams));
         }
         var variables = new Variables(environment, schema);
-        if (Stream.of(flags, settings, variables.settings())
-                .anyMatch(source -> !Collections.disjoint(source.keySet(), AUTHENTICATION))) {
-            given.add(Schema.PASSWORD);
-        }
-        variables.check(given, streams::say);
+        boolean authenticates =
+                Stream.of(flags, settings, variables.settings())
+                        .anyMatch(source -> !Collections.disjoint(source.keySet(), AUTHENTICATION));
+        variables.check(flagNames, authenticates, streams::say);
         variables
                 .settings()
                 .forEach(
@@ -188,7 +187,9 @@ public final class Configuration {
         }
         if ((argument.type() == Path.class || argument.type() == BackupLocation.class)
                 && UNEXPANDED.matcher(text).find()) {
-            throw invalid(setting, "~ and variables are not expanded here; write the path out");
+            throw invalid(
+                    setting,
+                    "~ and variables are not expanded here; write the path out, or give it as a flag");
         }
         if (schema.isSwitch(setting.name())) {
             if (!text.equals(Schema.YES) && !text.equals(Schema.NO)) {

@@ -71,10 +71,11 @@ final class Variables {
     /**
      * Fails for a mistyped name, and warns about other unknown ones and about quoted values.
      *
-     * @param given the settings that a mistyped variable would not change. One that resembles them
-     *     is probably how a script passes the value
+     * @param flags the settings on the command line. A variable that resembles one of them would
+     *     have no effect anyway, and is probably how a script passes that flag
+     * @param authenticates whether any source has a password or an ACL file
      */
-    void check(Set<String> given, Consumer<String> warnings) {
+    void check(Set<String> flags, boolean authenticates, Consumer<String> warnings) {
         for (Setting setting : settings.values()) {
             if (QUOTED.matcher(String.join(" ", setting.values())).matches()) {
                 warnings.accept(
@@ -88,11 +89,11 @@ final class Variables {
                 (variable, value) -> {
                     String name = nameOf(variable);
                     Optional<String> meant =
-                            PASSWORD_LIKE.matcher(name).matches()
+                            !authenticates && PASSWORD_LIKE.matcher(name).matches()
                                     ? Optional.of(Schema.PASSWORD)
                                     : Spelling.correction(name, names);
                     if (meant.isPresent()
-                            && !given.contains(meant.get())
+                            && !flags.contains(meant.get())
                             && isTypo(name, meant.get(), value)) {
                         throw CommandFailure.usage(
                                 "unknown variable %s; did you mean %s? If not, unset it"

@@ -41,7 +41,7 @@ final class NodeOptions {
         }
         if (given.peers != null) {
             options.clusterPeers(
-                    List.of(given.peers.strip().split("[,\\s]+")),
+                    List.of(given.peers.strip().split("\\s*,\\s*|\\s+")),
                     Objects.requireNonNullElse(given.shards, 1));
         }
         if (given.founds) {

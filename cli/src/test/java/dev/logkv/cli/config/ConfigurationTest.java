@@ -158,7 +158,7 @@ class ConfigurationTest {
             password hunter2 #x       | needs quotes
             password #hunter2         | begins with # needs quotes
             backup ~/backups          | not expanded
-            backup s3://$BUCKET/a     | not expanded
+            backup s3://b/node-$(POD) | not expanded
             acl-file ${HOME}/acl      | not expanded
             password ""               | is empty
             port 70000                | between 0 and 65535
@@ -229,6 +229,8 @@ class ConfigurationTest {
         assertThat(warnings.toString(UTF_8).lines())
                 .hasSize(3)
                 .allMatch(line -> line.contains("is ignored"));
+        assertThatThrownBy(() -> apply("password old", "PASWORD=new"))
+                .hasMessageContaining("did you mean LOGKV_PASSWORD?");
     }
 
     @Test
@@ -242,10 +244,12 @@ class ConfigurationTest {
     }
 
     @Test
-    void peers_separatedBySpaces_areAccepted() {
+    void peers_acceptSpacesAsSeparators_butNoEmptyEntry() {
         Cli.Result result = check("cluster-peers 127.0.0.1:7001 127.0.0.1:7002, 127.0.0.1:7003");
 
         assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(check("cluster-peers 127.0.0.1:7001,,127.0.0.1:7003").exitCode())
+                .isEqualTo(ExitCodes.USAGE);
     }
 
     @Test

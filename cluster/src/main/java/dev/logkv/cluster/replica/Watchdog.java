@@ -35,7 +35,7 @@ final class Watchdog {
     private final Duration electionTimeout;
     private final ClusterView view;
     private final NodeClock clock;
-    private boolean wasLed;
+    private boolean isWarm;
     private long ledTerm;
     private long appliedIndex;
     private long progressNanos;
@@ -45,6 +45,7 @@ final class Watchdog {
         this.electionTimeout = electionTimeout;
         this.view = view;
         this.clock = clock;
+        isWarm = replica.isNewGroup(); // a split or a recovery, on a node that was running
         ledTerm = replica.group().term();
         progressNanos = clock.nanos();
     }
@@ -53,7 +54,7 @@ final class Watchdog {
         RaftGroup group = replica.group();
         replica.checkTimeout();
         if (view.reports().leader(replica.shard()) != null) {
-            wasLed = true;
+            isWarm = true;
             ledTerm = group.term();
         }
         long quorumMillis = quorumFsyncMillis();
@@ -62,7 +63,7 @@ final class Watchdog {
                 timeoutMillis(
                         electionTimeout.toMillis(),
                         Math.max(quorumMillis, view.fsyncs().millis()),
-                        backoffTerms(wasLed, group.term() - ledTerm)));
+                        backoffTerms(isWarm, group.term() - ledTerm)));
         stepDownIfStuck(
                 stuckMillis(electionTimeout.toMillis(), quorumMillis, group.term() - ledTerm));
     }
@@ -80,8 +81,8 @@ final class Watchdog {
      * Returns the failed terms that the timeout allows for. After a start, the first leader needs
      * time to load code and to connect. The wait for the first candidate stays short.
      */
-    static long backoffTerms(boolean wasLed, long failedTerms) {
-        return wasLed || failedTerms == 0 ? failedTerms : Math.max(failedTerms, COLD_TERMS);
+    static long backoffTerms(boolean isWarm, long failedTerms) {
+        return isWarm || failedTerms == 0 ? failedTerms : Math.max(failedTerms, COLD_TERMS);
     }
 
     /** Returns a timeout that allows for the fsyncs, and doubles with every second failed term. */
