@@ -1,8 +1,11 @@
 package dev.logkv.engine.table;
 
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates the in-memory checksums that speed up verified reads, within a limit. Thread-safe. */
@@ -14,21 +17,28 @@ final class SumArrays {
     /** The sums of all tables in the JVM take at most its largest heap divided by this. */
     private static final int PART_OF_HEAP = 16;
 
-    /** The arrays that have not been collected. Guarded by itself. */
-    private static final Set<int[]> ALLOCATED = Collections.newSetFromMap(new WeakHashMap<>());
+    /** The lengths of the arrays that have not been collected. */
+    private static final Map<Reference<?>, Integer> LENGTHS = new HashMap<>();
+
+    private static final ReferenceQueue<int[]> COLLECTED = new ReferenceQueue<>();
+
+    /** The sum of the lengths. The arrays of many deleted tables can await a full collection. */
+    private static long totalLength;
 
     private SumArrays() {}
 
     /** Returns a new array, or null if it would exceed the limit. */
-    static int @Nullable [] allocate(long length) {
-        synchronized (ALLOCATED) {
-            long all = length + ALLOCATED.stream().mapToLong(sums -> sums.length).sum();
-            if (all * Integer.BYTES > Runtime.getRuntime().maxMemory() / PART_OF_HEAP) {
-                return null;
-            }
-            int[] sums = new int[Math.toIntExact(length)];
-            ALLOCATED.add(sums);
-            return sums;
+    static synchronized int @Nullable [] allocate(long length) {
+        for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
+            totalLength -= Objects.requireNonNull(LENGTHS.remove(gone));
         }
+        if ((totalLength + length) * Integer.BYTES
+                > Runtime.getRuntime().maxMemory() / PART_OF_HEAP) {
+            return null;
+        }
+        int[] sums = new int[Math.toIntExact(length)];
+        LENGTHS.put(new WeakReference<>(sums, COLLECTED), sums.length);
+        totalLength += length;
+        return sums;
     }
 }
