@@ -37,19 +37,27 @@ class SnapshotFetchTest {
                             () -> checksLeft.decrementAndGet() < 0);
             Path target = root.resolve("copy");
             fetch.run(0, true, 0, target);
-            List<Path> tables = tables(target);
-            for (Path table : tables) {
-                Files.setLastModifiedTime(table, MARK);
+            // The source may compact its tables between two passes.
+            List<Path> kept = List.of();
+            for (int pass = 0; kept.isEmpty() && pass < 10; pass++) {
+                List<Path> tables = tables(target);
+                for (Path table : tables) {
+                    Files.setLastModifiedTime(table, MARK);
+                }
+
+                cluster.put(0, "second", "2");
+                checksLeft.set(0);
+                assertThatThrownBy(() -> fetch.run(0, true, 0, target))
+                        .hasMessageContaining("no longer needed");
+                checksLeft.set(Integer.MAX_VALUE);
+                fetch.run(0, true, 0, target);
+                kept = tables.stream().filter(Files::exists).toList();
             }
 
-            cluster.put(0, "second", "2");
-            checksLeft.set(0);
-            assertThatThrownBy(() -> fetch.run(0, true, 0, target))
-                    .hasMessageContaining("no longer needed");
-            checksLeft.set(Integer.MAX_VALUE);
-            fetch.run(0, true, 0, target);
-
-            assertThat(Files.getLastModifiedTime(tables.getFirst())).isEqualTo(MARK);
+            assertThat(kept).isNotEmpty();
+            for (Path table : kept) {
+                assertThat(Files.getLastModifiedTime(table)).isEqualTo(MARK);
+            }
             assertThat(LogKV.verify(target).isSound()).isTrue();
             try (LogKV copy = LogKV.openReadOnly(target)) {
                 assertThat(copy.findBucket(TestNode.BUCKET).get(TestNode.bytes("second")))
