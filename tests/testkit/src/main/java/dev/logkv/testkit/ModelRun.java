@@ -92,10 +92,18 @@ public final class ModelRun {
     }
 
     private void sync() {
-        session.store().sync();
+        String segment;
+        do { // a background flush can start a segment after the fsync, with an unsynced header
+            segment = activeSegment();
+            session.store().sync();
+        } while (!segment.equals(activeSegment()));
         model.durable();
         long unsynced = session.store().stats().unsyncedBytes();
         answers.checkEqual("bytes that are not synced", 0L, unsynced);
+    }
+
+    private String activeSegment() {
+        return session.store().stats().segments().getLast().file();
     }
 
     private void run(Work work) {
