@@ -159,7 +159,7 @@ class ReleasedFilesTest {
         try (LogKV db = LogKV.open(root.resolve("store"), OPTIONS)) {
             write(4, db::put);
         }
-        backups.create(root.resolve("store"));
+        backups.adopting().create(root.resolve("store")); // the release ran on another host
         backups.prune(2);
 
         assertThat(backups.verify().isSound()).isTrue();

@@ -4,6 +4,7 @@ import static dev.logkv.tests.platform.standin.StandInPath.unwrap;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
@@ -25,6 +26,7 @@ import java.nio.file.spi.FileSystemProvider;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -79,6 +81,17 @@ public final class StandInProvider extends FileSystemProvider {
         checkSupported(attributes.length == 0);
         return new StandInChannel(
                 real.newFileChannel(unwrap(path), options, attributes), keyOf(path));
+    }
+
+    /** Such a channel does not count as a use of its file. */
+    @Override
+    public AsynchronousFileChannel newAsynchronousFileChannel(
+            Path path,
+            Set<? extends OpenOption> options,
+            ExecutorService executor,
+            FileAttribute<?>... attributes)
+            throws IOException {
+        return real.newAsynchronousFileChannel(unwrap(path), options, executor, attributes);
     }
 
     @Override
