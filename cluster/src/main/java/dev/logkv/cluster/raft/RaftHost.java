@@ -2,9 +2,11 @@ package dev.logkv.cluster.raft;
 
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.base.RetryException;
 import dev.logkv.server.spi.NodeSettings;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,15 +23,19 @@ import org.apache.ratis.util.ExitUtils;
 
 /** The node's Ratis server, which runs the groups of all its replicas on one port. Thread-safe. */
 public final class RaftHost implements Closeable {
+    private static final int PORT_PAUSES_MAX = 20;
+
     /** The state machines of the groups that are starting. */
     private final Map<RaftGroupId, RatisStateMachine> machines = new ConcurrentHashMap<>();
 
     private final Caller caller = new Caller();
+    private final NodeSettings settings;
     private final RaftServer server;
 
     /** Binds the Raft port, on which the network's requests are served too. */
     public RaftHost(String id, NodeSettings settings, PeerNetwork network, NodeClock clock)
             throws IOException {
+        this.settings = settings;
         ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
         var parameters = new Parameters();
         Appender.setClock(parameters, clock);
@@ -113,9 +119,24 @@ public final class RaftHost implements Closeable {
         boolean wasInterrupted = Thread.interrupted();
         try {
             server.close();
+            awaitFreePort();
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Netty reports its socket as closed before its selector releases it. The wait is bounded,
+     * since another process may have taken the port.
+     */
+    private void awaitFreePort() {
+        for (int i = 0; i < PORT_PAUSES_MAX; i++) {
+            try (var _ = new ServerSocket(settings.raftPort(), 1, settings.bind())) {
+                return;
+            } catch (IOException _) {
+                RetryException.pause();
             }
         }
     }

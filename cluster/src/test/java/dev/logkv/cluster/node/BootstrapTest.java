@@ -3,6 +3,7 @@ package dev.logkv.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Effort;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.Problems;
@@ -136,7 +137,7 @@ class BootstrapTest {
                     return false;
                 });
         try {
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < Effort.of(10, 2_000); i++) {
                 assertThatThrownBy(() -> node.start(peers)).hasMessageContaining("interrupted");
 
                 assertThat(Thread.interrupted()).isTrue();
