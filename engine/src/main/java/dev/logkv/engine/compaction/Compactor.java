@@ -223,7 +223,7 @@ public final class Compactor {
      *
      * @throws LogKVException.Corruption if one of the tables is corrupt
      */
-    private void verify(List<Long> numbers, Progress progress, RuntimeException failure) {
+    void verify(List<Long> numbers, Progress progress, RuntimeException failure) {
         try (Arena arena = Arena.ofShared()) {
             for (long number : numbers) {
                 if (progress.isStopped()) {

@@ -205,6 +205,9 @@ public final class TableRewriter {
             outputs.segments().forEach(edit::add);
             tables.forEach(output -> edit.add(run.id(), output));
             return new Outcome(edit.build(), tables, outputs.segments());
+        } catch (IllegalStateException unexpected) {
+            tools.compactor().verify(List.of(meta.number()), context.progress(), unexpected);
+            throw unexpected;
         }
     }
 
