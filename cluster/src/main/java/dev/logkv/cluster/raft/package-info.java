@@ -51,7 +51,7 @@
  *   <li>An entry must be sent at once. Ratis's sender can miss its wake-up and sleep until the next
  *       heartbeat; see {@code Appender}.
  *   <li>A leader must learn what a follower has. In Ratis, only the next entry makes up for a lost
- *       acknowledgement; {@code Appender} also uses the heartbeats.
+ *       acknowledgement; for a committed entry, {@code Appender} also uses the heartbeats.
  *   <li>A group must be able to close. Ratis waits forever for an entry whose application has
  *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it.
  * </ul>
