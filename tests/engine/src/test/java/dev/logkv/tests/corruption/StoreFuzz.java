@@ -65,6 +65,11 @@ public final class StoreFuzz {
 
     private StoreFuzz() {}
 
+    /** Lets Jazzer instrument the engine before it starts to time the inputs. */
+    public static void fuzzerInitialize() {
+        fuzzerTestOneInput(new byte[0]);
+    }
+
     public static void fuzzerTestOneInput(byte[] input) {
         SortedMap<String, byte[]> files = changed(input);
         int bytes = files.values().stream().mapToInt(file -> file.length).sum();

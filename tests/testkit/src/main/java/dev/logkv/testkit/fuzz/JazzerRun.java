@@ -21,11 +21,11 @@ public final class JazzerRun {
 
     private static final String JAZZER = "com.code_intelligence.jazzer.Jazzer";
 
-    /** The number of inputs per format, unless a time limit is set. */
+    /** The number of inputs per format, or -1 for no limit. */
     private static final long RUNS = Long.getLong("logkv.fuzz.runs", 1_000_000);
 
-    /** The time limit per format, or 0 to use {@link #RUNS}. */
-    private static final long SECONDS = Long.getLong("logkv.fuzz.seconds", 0);
+    /** The time per format, or 0 for no limit. The slow formats need hours for {@link #RUNS}. */
+    private static final long SECONDS = Long.getLong("logkv.fuzz.seconds", 600);
 
     /** The only format to fuzz, or null for all. */
     private static final @Nullable String ONLY = System.getProperty("logkv.fuzz.format");
@@ -92,7 +92,7 @@ public final class JazzerRun {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), JAZZER));
         command.add("--target_class=" + target.entry().getName());
         command.add("--instrumentation_includes=dev.logkv.**");
-        command.add(SECONDS > 0 ? "-max_total_time=" + SECONDS : "-runs=" + RUNS);
+        command.addAll(List.of("-runs=" + RUNS, "-max_total_time=" + SECONDS));
         command.addAll(Arrays.asList("-print_final_stats=1", "-timeout=" + INPUT_SECONDS_MAX));
         command.add("-max_len=" + INPUT_BYTES_MAX);
         command.add("-artifact_prefix=" + KEPT.resolve(target.format() + "-"));
