@@ -3,6 +3,7 @@ package dev.logkv.engine.log;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 import static java.util.Objects.requireNonNull;
 
+import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.Directory;
@@ -44,6 +45,11 @@ public final class SegmentFuzz {
 
     private static final int COST = 4;
 
+    /** The offset of a header's segment number, and the bits that Jazzer may set in it. */
+    private static final int NUMBER = 32;
+
+    private static final long NUMBER_MASK = 1L << 62 | 0xfff;
+
     private static final String GOLDEN = "/golden/log-segment-v1.log";
 
     /** The store id in the golden file. */
@@ -52,12 +58,24 @@ public final class SegmentFuzz {
     private static final long MILLIS = 1_700_000_000_000L;
 
     public static final FuzzTarget TARGET =
-            new FuzzTarget(
-                    "segment", SegmentFuzz.class, SegmentFuzz::fuzzerTestOneInput, seeds(), COST);
+            new FuzzTarget("segment", SegmentFuzz.class, SegmentFuzz::parse, seeds(), COST);
 
     private SegmentFuzz() {}
 
+    /**
+     * Gives the segment a small number of the same kind. A search tries every lower number, and
+     * millions of comparisons take longer under Jazzer than an input may.
+     */
     public static void fuzzerTestOneInput(byte[] input) {
+        byte[] copy = input.clone();
+        if (copy.length >= SegmentHeader.BYTES) {
+            MemorySegment bytes = MemorySegment.ofArray(copy);
+            bytes.set(Layouts.U64, NUMBER, bytes.get(Layouts.U64, NUMBER) & NUMBER_MASK);
+        }
+        parse(copy);
+    }
+
+    private static void parse(byte[] input) {
         byte[] first = Arrays.copyOf(input, Math.min(input.length, FIRST_BYTES));
         byte[] rest = Arrays.copyOfRange(input, first.length, input.length);
         check(first, rest);

@@ -16,27 +16,18 @@ import java.util.zip.CRC32C;
  */
 public final class SegmentSeal {
 
-    private static final int NUMBER = 32;
     private static final int CAPACITY = 64;
-
-    /**
-     * Keeps the kind of a segment, and a small number. A search tries every lower number, and those
-     * millions of comparisons take longer under Jazzer than an input may.
-     */
-    private static final long NUMBER_MASK = 1L << 62 | 0xfff;
 
     private SegmentSeal() {}
 
-    /** Returns a copy with valid checksums, a correct length field and a plausible number. */
+    /** Returns a copy with valid header and record checksums and a correct length field. */
     public static byte[] sealed(byte[] segment) {
         byte[] sealed = segment.clone();
         if (sealed.length >= SegmentHeader.BYTES) {
             MemorySegment bytes = MemorySegment.ofArray(sealed);
-            long number = bytes.get(Layouts.U64, NUMBER) & NUMBER_MASK;
-            bytes.set(Layouts.U64, NUMBER, number);
             bytes.set(Layouts.U64, CAPACITY, sealed.length);
             EnvelopeFuzz.seal(bytes);
-            records(bytes, RecordEncoder.seed(storeId(bytes), number));
+            records(bytes, RecordEncoder.seed(storeId(bytes), bytes.get(Layouts.U64, 32)));
         }
         return sealed;
     }

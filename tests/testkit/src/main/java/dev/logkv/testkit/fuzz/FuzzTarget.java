@@ -9,8 +9,8 @@ import java.util.function.Consumer;
  * @param format the format's name; saved inputs are in {@code fuzz/<format>} on the class path
  * @param entry a class with the method {@code public static void fuzzerTestOneInput(byte[])}, which
  *     fuzzers find by name
- * @param check that method; it returns normally if the input is accepted, or rejected in a
- *     documented way
+ * @param check what that method checks; it returns normally if the input is accepted, or rejected
+ *     in a documented way
  * @param seeds valid inputs to mutate
  * @param cost the time per input, relative to other formats
  */
