@@ -72,7 +72,7 @@ public final class ChildJvm implements AutoCloseable {
             STAND_IN_PROPERTIES.forEach(
                     name -> command.add("-D" + name + "=" + System.getProperty(name)));
         }
-        command.add("-Dlogkv.effort=" + System.getProperty("logkv.effort", "ordinary"));
+        command.addAll(Effort.options());
         command.addAll(options);
         command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
