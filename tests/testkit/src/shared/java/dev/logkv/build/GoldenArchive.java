@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 /** A directory tree that a release wrote, as a ZIP file among a module's test resources. */
 public final class GoldenArchive {
 
+    static final Path DIRECTORY = Path.of("src/test/resources/golden");
+
     private GoldenArchive() {}
 
     /** Unpacks {@code golden/NAME} of the module under test into a directory. */
     public static void unpack(String name, Path directory) throws IOException {
-        try (FileSystem zip =
-                FileSystems.newFileSystem(Path.of("src/test/resources/golden", name))) {
+        try (FileSystem zip = FileSystems.newFileSystem(DIRECTORY.resolve(name))) {
             copy(zip.getPath("/"), directory);
         }
     }
