@@ -99,8 +99,17 @@ if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/nul
     expect "completion" "checkpoint" bash -c \
         '. /usr/share/bash-completion/completions/logkv; COMP_WORDS=(logkv che); COMP_CWORD=1
         _complete_logkv; echo "${COMPREPLY[@]}"'
-    ! command -v systemd-analyze >/dev/null || expect "systemd unit" "valid" \
-        sh -c '[ -z "$(systemd-analyze verify --man=no logkv.service 2>&1)" ] && echo valid'
-    ! command -v man >/dev/null || expect "man page" "Print the value of a key." man --warnings logkv
+    if command -v systemd-analyze >/dev/null; then
+        expect "systemd unit" "valid" sh -c '[ -z "$(systemd-analyze verify --man=no logkv.service 2>&1)" ] && echo valid'
+    else
+        echo "skipped: systemd unit: needs systemd-analyze"
+    fi
+    if command -v man >/dev/null; then
+        expect "man page" "Print the value of a key." man --warnings logkv
+    else
+        echo "skipped: man page: needs man"
+    fi
+else
+    echo "skipped: Debian package: needs root and dpkg, and logkv must not be installed"
 fi
 echo "$passed passed, 0 failed"

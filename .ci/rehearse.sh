@@ -10,4 +10,4 @@ git clone --quiet --depth 1 "file://$root" "$work"
 cd "$work/target/release"
 sha256sum --check --quiet SHA256SUMS
 tar -tzf logkv-*-maven.tar.gz | grep -o '[^/]*-javadoc\.jar$'
-echo passed
+echo "1 passed, 0 failed"

@@ -75,7 +75,7 @@ def write():
 def check_writes():
     wait_for("a write", write)
     for key, members in acknowledged.items():
-        wait_for(f"all members of {key}", lambda: members <= set(ask("smembers", key).split()), 10)
+        wait_for(f"all members of {key}", lambda k=key, m=members: m <= set(ask("smembers", k).split()), 10)
 
 
 def check_cluster(nodes):

@@ -12,9 +12,14 @@ defaults:
     shell: bash -el {0} # a login shell has the programs of .ci/tools.yml
 
 jobs:
+  gate:
+    uses: ./.github/workflows/dev.yml
+    with: {arguments: gate}
+
   build:
+    needs: gate
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
@@ -23,8 +28,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25}
       - uses: mamba-org/setup-micromamba@v2
-        with: {environment-file: .ci/tools.yml}
-      - run: .ci/run -Pall
+        with: {environment-file: .ci/tools.yml, environment-name: logkv}
       - run: .ci/release.sh "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - uses: actions/upload-artifact@v4
         with: {name: release, path: target/release}

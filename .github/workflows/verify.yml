@@ -25,8 +25,12 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
-      - if: runner.os != 'Windows'
+      - if: runner.os == 'Linux'
+        uses: mamba-org/setup-micromamba@v2 # for .ci/lint
+      - if: runner.os == 'Linux'
         run: .ci/run
+      - if: runner.os == 'macOS'
+        run: ./mvnw -B verify
       - if: runner.os == 'Windows'
         run: ./mvnw.cmd -B verify
       - if: failure()

@@ -22,6 +22,21 @@ class DevScriptTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root", ".."));
     private static final List<String> MODULES = List.of("engine", "server", "tests/engine");
+    private static final String SUITES =
+            """
+            [all]
+            options = -Pall
+
+            [random]
+            using = Effort\\.seed\\(
+
+            [kills]
+            tests = *KillTest
+            needs = sh no-such-program
+
+            [script]
+            script = echo a script
+            """;
 
     @TempDir Path temp;
 
@@ -32,10 +47,11 @@ class DevScriptTest {
     @BeforeEach
     void createCheckout() throws IOException {
         checkout = temp.resolve("a checkout");
-        for (String script : List.of("dev", ".mvn/fast-build.sh")) {
+        for (String script : List.of("dev", ".mvn/fast-build.sh", ".ci/tools.sh")) {
             create(script, Files.readString(ROOT.resolve(script)));
         }
         create(".mvn/find-jdk25.sh", "echo /jdk");
+        create(".ci/suites.ini", SUITES);
         create(".gitignore", "target/");
         installMaven("echo \"maven $*\"");
         var pom = new StringBuilder();
@@ -57,7 +73,8 @@ class DevScriptTest {
 
         assertThat(result.status).isZero();
         assertThat(result.output)
-                .contains("-pl server -am", "-Dtest=a/KillTest#put", "-Dseed=a b", "-Dlint.skip");
+                .contains("-pl server -am", "-Dtest=a/KillTest#put", "-Dseed=a b")
+                .doesNotContain("-Plint");
         assertThat(checkout.resolve("engine/target/dev/skip-tests")).exists();
         assertThat(checkout.resolve("server/target/dev/skip-tests")).doesNotExist();
     }
@@ -100,17 +117,32 @@ class DevScriptTest {
 
     @Test
     void suite_withoutWhatItNeeds_saysSo() throws Exception {
-        Result result = dev("suite", "redis-suite");
+        Result result = dev("suite", "kills");
 
         assertThat(result.status).isEqualTo(2);
-        assertThat(result.output).contains("needs", "the option -Dlogkv.redis.source");
-        assertThat(dev("suite", "crush").output).contains("no suite is named 'crush'", "crash");
+        assertThat(result.output).contains("needs no-such-program.", "./dev install");
+        assertThat(dev("suite", "kill").output).contains("no suite is named 'kill'", "kills");
     }
 
     @Test
     void suite_runsAllModules_orTheNamedTest() throws Exception {
-        assertThat(dev("suite", "crash").output).contains("-Pcrash").doesNotContain("-pl");
-        assertThat(dev("suite", "crash", "RuleTest").output).contains("-Pcrash", "-pl engine -am");
+        assertThat(dev("suite", "all").output)
+                .contains("-Pall", "-Dlogkv.suite=all")
+                .doesNotContain("-pl");
+        assertThat(dev("suite", "all", "RuleTest").output).contains("-Pall", "-pl engine -am");
+        assertThat(dev("suite", "script")).isEqualTo(new Result(0, "a script\n"));
+    }
+
+    @Test
+    void suite_withARule_selectsTheMatchingClassesOfNoOtherSuite() throws Exception {
+        assertThat(dev("suite", "random").output).contains("no test class").doesNotContain("maven");
+
+        create("server/src/test/java/a/KillTest.java", "Effort.seed(1)");
+        create("server/src/test/java/a/BrowserTest.java", "@InSuite(\"browser\")\nEffort.seed(1)");
+
+        assertThat(dev("suite", "random").output).contains("-pl server -am", "-Dtest=a/KillTest ");
+        assertThat(dev("list", "random").output).isEqualTo("a.KillTest\n");
+        assertThat(dev("list", "kills").output).isEqualTo("a.KillTest\nb.KillTest\n");
     }
 
     @Test
@@ -130,7 +162,7 @@ class DevScriptTest {
         assertThat(shell("git checkout -b topic && " + commit).status).isZero();
         assertThat(dev("check").output)
                 .contains("-pl engine,server,tests/engine -am", "(engine/src/main|server/src/test)")
-                .doesNotContain("-Dlint.skip");
+                .contains("-Plint");
     }
 
     /** The scripts take the order of the modules for the order of their dependencies. */

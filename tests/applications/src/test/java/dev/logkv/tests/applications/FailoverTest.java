@@ -3,6 +3,7 @@ package dev.logkv.tests.applications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
+import dev.logkv.build.Effort;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
@@ -38,8 +39,8 @@ import org.springframework.session.events.SessionExpiredEvent;
 @DisabledIfSystemProperty(named = "logkv.applications.server", matches = "redis")
 @Tag("slow")
 class FailoverTest {
-    private static final int KILLS = 5;
-    private static final int SHARDS = Integer.getInteger("logkv.applications.shards", 1);
+    private static final int KILLS = Effort.of(2, 5);
+    private static final int SHARDS = Effort.of(1, 3);
 
     /** Across slots, Spring Data Redis would rename a session with DUMP and RESTORE. */
     private static final String NAMESPACE = "{sessions}";
@@ -57,7 +58,7 @@ class FailoverTest {
     }
 
     @Test
-    void bullMq_leaderKilledFiveTimes_completesEveryAcknowledgedJob() {
+    void bullMq_leaderKilledRepeatedly_completesEveryAcknowledgedJob() {
         runBullMq(
                 KILLS,
                 load -> {

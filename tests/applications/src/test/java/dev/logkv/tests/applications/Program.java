@@ -40,14 +40,13 @@ final class Program implements AutoCloseable {
         return new ProcessBuilder(Stream.of(words).map(Object::toString).toList());
     }
 
-    /** Fails with the name of a Debian package, unless a command that needs it succeeds. */
-    static void require(String debianPackage, Object... command) {
+    /** Fails with the name of a package, unless a command that needs it succeeds. */
+    static void require(String name, Object... command) {
         try {
             Programs.run(command);
         } catch (AssertionError | UncheckedIOException e) {
             throw new IllegalStateException(
-                    "this test needs %s (apt-get install %<s); %s"
-                            .formatted(debianPackage, e.getMessage()));
+                    "this test needs %s (./dev install); %s".formatted(name, e.getMessage()));
         }
     }
 

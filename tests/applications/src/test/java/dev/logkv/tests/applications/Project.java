@@ -7,8 +7,7 @@ import java.nio.file.Path;
 /** The directories of the scenarios that are written in other languages. */
 final class Project {
     /** Debian's packages are visible to this interpreter, but not to others on the path. */
-    static final String PYTHON =
-            System.getProperty("logkv.applications.python", "/usr/bin/python3");
+    static final String PYTHON = "/usr/bin/python3";
 
     private static boolean isBullMqInstalled;
 
@@ -28,7 +27,7 @@ final class Project {
      * refused.
      */
     static Path sidekiq() {
-        Program.require("ruby-sidekiq", "ruby", "-e", "gem 'sidekiq', '>= 8'");
+        Program.require("Sidekiq 8", "ruby", "-e", "gem 'sidekiq', '>= 8'");
         return directory("sidekiq");
     }
 

@@ -2,6 +2,7 @@ package dev.logkv.tests.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.Host;
 import dev.logkv.tests.cluster.harness.TestCluster;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @DisabledIfSystemProperty(named = "logkv.applications.server", matches = "redis")
 @Tag("slow")
 class SentinelFailoverTest {
-    private static final int KILLS = Integer.getInteger("logkv.applications.kills", 5);
+    private static final int KILLS_MIN = 2;
+    private static final int LIBRARIES = 3;
     private static final int JOBS_BETWEEN_KILLS = 200;
     private static final Path MANUAL = Path.of("../../docs/operate/sentinel.md");
     private static final String PASSWORD = "secret";
@@ -93,7 +95,8 @@ class SentinelFailoverTest {
 
     private void assertNoJobLost(String library, Program producer, Program worker) {
         var pauses = new ArrayList<Long>();
-        for (int i = 0; i < KILLS; i++) {
+        Budget kills = Budget.startShare(KILLS_MIN, LIBRARIES);
+        while (kills.allows(pauses.size())) {
             awaitMore(worker, "performed", JOBS_BETWEEN_KILLS);
             TestNode leader = cluster.leader(0);
             leader.kill();

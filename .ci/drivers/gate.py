@@ -1,0 +1,149 @@
+"""./dev gate [PART...]: says whether the last commit can be released."""
+
+import fcntl
+import os
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import attempts
+import processes
+import report
+import skips
+import suites
+from attempts import Attempt
+from processes import output_of
+from record import FAILED, INCOMPLETE, PASSED, Record
+from suites import Suite, UsageError
+
+EXIT_CODES = {PASSED: 0, FAILED: 1, INCOMPLETE: 3}
+TIMEOUT_FACTOR = 3
+TIMEOUT_EXTRA_SECONDS = 600
+"""A part may be the first to download and compile what it needs."""
+
+
+class Gate:
+    """One run, in two clones of the commit. Each has one part at a time, because parts build in it."""
+
+    def __init__(self, record: Record, clones: Sequence[Path], stop: threading.Event) -> None:
+        self._record = record
+        self._clones = clones
+        self._stop = stop
+        self._lock = threading.Lock()
+        self._begun = time.monotonic()
+        record.run_seconds.append(0)
+
+    def run(self, parts: Sequence[Suite]) -> None:
+        """Runs the table's first part, CI, while its clone is still fresh, and the other lone parts at the end."""
+        alone = [part for part in parts if part.is_alone]
+        first = [part for part in alone if part is self._record.parts[0]]
+        self._drain(self._clones[0], first.copy())
+        self._run_in_lanes([part for part in parts if not part.is_alone])
+        self._drain(self._clones[0], alone[len(first) :])
+
+    def _run_in_lanes(self, parts: Sequence[Suite]) -> None:
+        """Scripts share their builds, and some clean the clone. So they run in one lane, before its other parts."""
+        scripts = [part for part in parts if part.is_script]
+        longest_first = sorted((part for part in parts if not part.is_script), key=lambda part: -part.takes_seconds)
+        with ThreadPoolExecutor() as pool:
+            lanes = [
+                pool.submit(self._drain, self._clones[0], longest_first),
+                pool.submit(self._drain, self._clones[1], scripts, longest_first),
+            ]
+            for lane in lanes:
+                lane.result()
+
+    def _drain(self, clone: Path, *queues: list[Suite]) -> None:
+        while not self._stop.is_set():
+            with self._lock:
+                part = next((queue.pop(0) for queue in queues if queue), None)
+            if part is None:
+                return
+            self._run_part(part, clone)
+
+    def _run_part(self, part: Suite, clone: Path) -> None:
+        history = self._record.attempts[part.name]
+        timeout = TIMEOUT_FACTOR * part.takes_seconds + TIMEOUT_EXTRA_SECONDS
+        # The watchdog comes first, so that a test that hangs leaves a thread dump.
+        watchdog = [] if part.is_script else [f"-Dlogkv.test.timeoutSeconds={timeout * 2 // 3}"]
+        command = part.command(self._record.seed, [*part.gate_arguments, *watchdog])
+        directory = self._record.directory / f"{part.name}-{len(history) + 1}"
+        with self._lock:
+            history.append(Attempt(command, directory.name))  # remains if the gate is killed
+            self._save(f"{part.name} starts")
+        attempt = attempts.run(command, clone, directory, timeout, self._stop)
+        outcome = f"{attempt.problem}; see {directory / attempts.LOG}" if attempt.problem else "ok"
+        with self._lock:
+            history[-1] = attempt
+            self._save(f"{part.name} ({report.clock(attempt.seconds)}): {outcome}")
+
+    def _save(self, event: str) -> None:
+        self._record.run_seconds[-1] = time.monotonic() - self._begun
+        self._record.save()
+        write_report(self._record)
+        print(f"{report.clock(self._record.run_seconds[-1]):>6} {event}", flush=True)
+
+
+def write_report(record: Record) -> Path:
+    file = record.directory / "report.md"
+    file.write_text(report.render(record), encoding="utf-8")
+    return file
+
+
+def run(checkout: Path, names: Sequence[str], stop: threading.Event) -> int:
+    """Runs the named parts, or else all that have not yet passed on this commit. Returns the exit code."""
+    commit = output_of(checkout, "git", "rev-parse", "HEAD")
+    table = suites.parse(output_of(checkout, "git", "show", f"{commit}:{suites.TABLE}"))
+    excuses = skips.parse(output_of(checkout, "git", "show", f"{commit}:{skips.LIST}"))
+    directory = checkout / "target/gate" / commit[:8]
+    directory.mkdir(parents=True, exist_ok=True)
+    with (directory / "lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise UsageError(f"the gate of {commit[:8]} is already running") from None
+        record = Record(commit, directory, table, excuses)
+        parts = [part for part in suites.select(record.parts, names) if names or record.result(part) != PASSED]
+        suites.require(parts)
+        print(f"gate: commit {commit[:8]}, seed {record.seed}, parts: {' '.join(part.name for part in parts)}")
+        if output_of(checkout, "git", "status", "--porcelain"):
+            print("gate: the uncommitted changes are not tested")
+        if parts:
+            _run_in_clones(checkout, record, parts, stop)
+        _print_verdict(record)
+        return EXIT_CODES[record.verdict()]
+
+
+def _run_in_clones(checkout: Path, record: Record, parts: Sequence[Suite], stop: threading.Event) -> None:
+    with tempfile.TemporaryDirectory(prefix="logkv-gate.", ignore_cleanup_errors=True) as work:
+        os.chmod(work, 0o755)  # some tests run as another user
+        clones = [Path(work, name) for name in ("a", "b")]
+        for clone in clones:
+            output_of(checkout, "git", "clone", "--quiet", "--no-checkout", ".", str(clone))
+            output_of(clone, "git", "checkout", "--quiet", "--detach", record.commit)
+        Gate(record, clones, stop).run(parts)
+
+
+def _print_verdict(record: Record) -> None:
+    results = {part.name: record.result(part) for part in record.parts}
+    for result in (FAILED, INCOMPLETE):
+        if names := [name for name in results if results[name] == result]:
+            print(f"{result}: {' '.join(names)}")
+    if set(results.values()) == {PASSED}:
+        for skip in record.skips():
+            if not skip.excuse:
+                print(f"skipped, but not listed in {skips.LIST}: {skip.test} ({skip.message})")
+    print(f"gate: {record.verdict()}; the report is {write_report(record)}")
+
+
+if __name__ == "__main__":
+    os.environ["REUSE"] = "1"  # in a clone, an archive that an earlier part has built is current
+    try:
+        sys.exit(run(Path.cwd(), sys.argv[1:], processes.stop_on_signals()))
+    except UsageError as error:
+        print(f"gate: {error}", file=sys.stderr)
+        sys.exit(2)

@@ -1,0 +1,59 @@
+"""What the gate has found out about one commit, over all its runs."""
+
+import dataclasses
+import json
+from collections.abc import Sequence
+from pathlib import Path
+
+import processes
+import skips
+from attempts import Attempt
+from suites import SEEDS, Suite
+
+PASSED = "passed"
+FAILED = "failed"
+INCOMPLETE = "incomplete"
+
+
+class Record:
+    """Kept in a directory, beside the logs. Not thread-safe."""
+
+    def __init__(self, commit: str, directory: Path, suites: Sequence[Suite], excuses: dict[str, str]) -> None:
+        self.commit = commit
+        self.seed = int(commit[:8], 16) % SEEDS
+        self.directory = directory
+        self.suites = suites
+        self.parts = [suite for suite in suites if not suite.omitted]
+        self._excuses = excuses
+        self._file = directory / "record.json"
+        saved = json.loads(self._file.read_text(encoding="utf-8")) if self._file.exists() else {}
+        self.run_seconds: list[float] = saved.get("run_seconds", [])
+        self.attempts = {
+            part.name: [Attempt(**fields) for fields in saved.get("attempts", {}).get(part.name, [])]
+            for part in self.parts
+        }
+
+    def save(self) -> None:
+        content = {"run_seconds": self.run_seconds, "attempts": self.attempts}
+        new = self._file.with_suffix(".new")
+        new.write_text(json.dumps(content, default=dataclasses.asdict), encoding="utf-8")
+        new.replace(self._file)
+
+    def result(self, part: Suite) -> str:
+        """The last attempt that has ended decides."""
+        ended = self.last_ended(part)
+        return INCOMPLETE if ended is None else FAILED if ended.problem else PASSED
+
+    def last_ended(self, part: Suite) -> Attempt | None:
+        ended = [attempt for attempt in self.attempts[part.name] if attempt.problem != processes.INTERRUPTED]
+        return ended[-1] if ended else None
+
+    def skips(self) -> list[skips.Skip]:
+        return skips.find([attempt for attempt in map(self.last_ended, self.parts) if attempt], self._excuses)
+
+    def verdict(self) -> str:
+        """Skips count only at the end, because a later part may run the test."""
+        results = set(map(self.result, self.parts))
+        if results != {PASSED}:
+            return FAILED if FAILED in results else INCOMPLETE
+        return PASSED if all(skip.excuse for skip in self.skips()) else FAILED
