@@ -12,6 +12,8 @@ from xml.etree import ElementTree
 import processes
 
 LOG = "log.txt"
+BUILDS = ("target", "target/dev", "target/lint")
+"""The build directories of ./mvnw, ./dev and .ci/run in a module."""
 REPORTS = "surefire-reports"
 EVIDENCE = ("cluster-failures", "fuzz")
 """The directories in which tests leave logs and inputs after a failure."""
@@ -57,7 +59,7 @@ def run(
 
 def _outputs(checkout: Path, *names: str) -> list[Path]:
     """Returns the directories with these names in the modules' build directories."""
-    builds = ("*/target", "*/*/target", "*/target/dev", "*/*/target/dev")
+    builds = [f"{module}/{build}" for module in ("*", "*/*") for build in BUILDS]
     return [path for build in builds for name in names for path in checkout.glob(f"{build}/{name}")]
 
 

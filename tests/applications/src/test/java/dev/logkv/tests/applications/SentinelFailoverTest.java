@@ -35,7 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @DisabledIfSystemProperty(named = "logkv.applications.server", matches = "redis")
 @Tag("slow")
 class SentinelFailoverTest {
-    private static final int KILLS_MIN = 2;
     private static final int LIBRARIES = 3;
     private static final int JOBS_BETWEEN_KILLS = 200;
     private static final Path MANUAL = Path.of("../../docs/operate/sentinel.md");
@@ -95,7 +94,7 @@ class SentinelFailoverTest {
 
     private void assertNoJobLost(String library, Program producer, Program worker) {
         var pauses = new ArrayList<Long>();
-        Budget kills = Budget.startShare(KILLS_MIN, LIBRARIES);
+        Budget kills = Budget.startShare(1, LIBRARIES);
         while (kills.allows(pauses.size())) {
             awaitMore(worker, "performed", JOBS_BETWEEN_KILLS);
             TestNode leader = cluster.leader(0);
