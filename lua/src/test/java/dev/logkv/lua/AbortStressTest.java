@@ -2,6 +2,7 @@ package dev.logkv.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.spi.ScriptException;
 import java.time.Duration;
@@ -18,9 +19,8 @@ import org.junit.jupiter.api.Test;
  * freed memory become crashes.
  */
 class AbortStressTest {
-    private static final long SEED = Long.getLong("logkv.lua.seed", 1);
-    private static final int SCRIPTS =
-            Integer.getInteger("logkv.lua.scripts", Effort.of(150, 20_000));
+    private static final long SEED = Effort.seed(1);
+
     private static final int MEMORY_BYTES = 256 << 10;
     private static final int FREE_BYTES_MAX = 48 << 10;
 
@@ -74,28 +74,28 @@ class AbortStressTest {
     @Test
     void randomScripts_underMemoryPressure_areRightOrAborted() {
         try (var lua = new TestInterpreter(Duration.ofMinutes(1), MEMORY_BYTES)) {
-            assertThat(countAborts(lua, "--script-memory"))
-                    .isBetween(SCRIPTS / 10, SCRIPTS * 9 / 10);
+            assertThat(abortedShare(lua, "--script-memory")).isBetween(0.1, 0.9);
         }
     }
 
     @Test
     void randomScripts_underTimePressure_areRightOrAborted() {
         try (var lua = new TestInterpreter(Duration.ofMillis(1), MEMORY_BYTES)) {
-            countAborts(lua, "--script-");
+            abortedShare(lua, "--script-");
         }
     }
 
-    private static int countAborts(TestInterpreter lua, String limit) {
+    private static double abortedShare(TestInterpreter lua, String limit) {
         var random = new SplittableRandom(SEED);
         int aborts = 0;
-        for (int i = 0; i < SCRIPTS; i++) {
+        int scripts = 0;
+        for (Budget budget = Budget.startShare(150, 2); budget.allows(scripts); scripts++) {
             aborts += completes(lua, script(random), ":1", limit) ? 0 : 1;
             while (!completes(lua, PROBE, "$8 a[1.36]0", "--script-time")) {
                 Thread.onSpinWait();
             }
         }
-        return aborts;
+        return (double) aborts / scripts;
     }
 
     private static boolean completes(

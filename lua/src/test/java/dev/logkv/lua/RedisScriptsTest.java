@@ -2,6 +2,9 @@ package dev.logkv.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.RedisProcess;
@@ -11,19 +14,16 @@ import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares scripts on LogKV and on {@code redis-server}. */
-@EnabledIfSystemProperty(
-        named = "logkv.redis",
-        matches = "true",
-        disabledReason = "suite redis-suite")
+@InSuite("redis-suite")
 class RedisScriptsTest {
     private static final ServerOptions OPTIONS =
             ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS).scripts(true).build();
-    private static final int SEEDS = Integer.getInteger("logkv.redis.scriptSeeds", 40);
+
     private static final int INPUTS_PER_SEED = 500;
 
     @TempDir private Path directory;
@@ -31,9 +31,8 @@ class RedisScriptsTest {
     @Test
     void unitsWithScripts_onLogKV_failOnlyTheListedTests() throws IOException {
         List<String> units = List.of("scripting", "functions", "introspection", "latency-monitor");
-        String selected = System.getProperty("logkv.redis.scriptUnits", String.join(",", units));
-        new SuiteComparison(getClass(), directory, OPTIONS)
-                .verify(List.of(selected.split(",")), units, 90);
+
+        new SuiteComparison(getClass(), directory, OPTIONS).verify(units, 90);
     }
 
     @Test
@@ -48,9 +47,7 @@ class RedisScriptsTest {
         try (var redis = new RedisProcess(directory);
                 var server = LogKVServer.start(directory.resolve("store"), OPTIONS);
                 var comparison = new FunctionComparison(redis.address(), server.address())) {
-            for (int seed = 1; seed <= SEEDS; seed++) {
-                comparison.run(seed);
-            }
+            seeds().forEach(comparison::run);
         }
     }
 
@@ -60,7 +57,7 @@ class RedisScriptsTest {
                 var server = LogKVServer.start(directory.resolve("store"), OPTIONS);
                 var reference = new RespClient(redis.address());
                 var client = new RespClient(server.address())) {
-            for (int seed = 1; seed <= SEEDS; seed++) {
+            for (int seed : (Iterable<Integer>) seeds()::iterator) {
                 for (String library : Examples.LIBRARIES) {
                     List<String> expected =
                             Examples.generate(reference, library, seed, INPUTS_PER_SEED);
@@ -74,5 +71,11 @@ class RedisScriptsTest {
                 }
             }
         }
+    }
+
+    private static IntStream seeds() {
+        return Budget.startShare(4, 2)
+                .rounds()
+                .mapToInt(round -> (int) ((Effort.seed(1) + round) % Integer.MAX_VALUE));
     }
 }

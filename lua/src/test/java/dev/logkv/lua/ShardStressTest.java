@@ -2,6 +2,8 @@ package dev.logkv.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
@@ -12,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,10 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has a counter per shard, so any lost, repeated or reordered command gives a wrong reply. The seed
  * determines the requests, but not the timing.
  */
-@Timeout(300)
 class ShardStressTest {
-    private static final long SEED = Long.getLong("logkv.seed", 1);
-    private static final int PIPELINES = Integer.getInteger("logkv.pipelines", 6);
+    private static final long SEED = Effort.seed(1);
+    private static final int PIPELINES_MIN = 6;
     private static final String INCR = "return(redis.call('incr',KEYS[1]))";
     private static final String LARGE = "v".repeat(40 << 10);
 
@@ -55,7 +55,7 @@ class ShardStressTest {
             }
             all.join();
         }
-        assertThat(increments).hasValueGreaterThan(PIPELINES);
+        assertThat(increments).hasValueGreaterThan(PIPELINES_MIN);
         node.client()
                 .runUntil(
                         "INFO clients",
@@ -67,7 +67,8 @@ class ShardStressTest {
     private void drive(RespClient client, SplittableRandom random) {
         String id = client.run("CLIENT ID");
         long[] counts = new long[3];
-        for (int i = 0; i < PIPELINES; i++) {
+        Budget budget = Budget.startShare(PIPELINES_MIN, 2);
+        for (int i = 0; budget.allows(i); i++) {
             int kinds = random.nextBoolean() ? 8 : 80;
             List<Step> steps =
                     Stream.generate(() -> step(id, random.nextInt(3), random.nextInt(kinds)))

@@ -2,6 +2,7 @@ package dev.logkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.RespClient.Aggregate;
@@ -28,8 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class CommandFuzzTest {
-    private static final long SEED = Long.getLong("logkv.fuzz.seed", 1);
-    private static final int PASSES = Effort.of(1, 20);
+    private static final long SEED = Effort.seed(1);
+
     private static final int REQUESTS_PER_PASS = Effort.of(8, 50);
 
     private static final String MARKER = "no-such-command";
@@ -97,9 +98,7 @@ class CommandFuzzTest {
         var commands = new LinkedHashMap<String, Map<String, Object>>();
         collect(server.client().send("COMMAND", "DOCS").readTree(), commands);
         assertThat(commands).containsKeys("get", "zadd", "client|list", "kv.scan");
-        for (int pass = 0; pass < PASSES; pass++) {
-            commands.forEach(this::fuzz);
-        }
+        Budget.start(1).rounds().forEach(_ -> commands.forEach(this::fuzz));
         System.out.printf(
                 Locale.ROOT,
                 "fuzz commands     %,d commands, %,d requests, %,d without an error, seed %d\n",

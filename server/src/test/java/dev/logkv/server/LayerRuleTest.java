@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.logkv.Bucket;
@@ -59,9 +60,7 @@ class LayerRuleTest {
                     "http");
 
     private static final JavaClasses CLASSES =
-            new ClassFileImporter()
-                    .withImportOption(location -> !location.contains("/test-classes/"))
-                    .importPackages(ROOT);
+            ArchConfiguration.withThreadLocalScope(LayerRuleTest::importMain);
 
     @Test
     void packages_useOnlyEarlierLayers() {
@@ -149,5 +148,12 @@ class LayerRuleTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "java.net..")
                 .check(CLASSES);
+    }
+
+    /** The rules need only the names of the JDK's and the libraries' classes, not their code. */
+    private static JavaClasses importMain(ArchConfiguration configuration) {
+        configuration.setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+                .importUrl(LogKVServer.class.getProtectionDomain().getCodeSource().getLocation());
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.cli.Cli;
 import dev.logkv.server.client.BlockingClient;
 import java.io.UncheckedIOException;
@@ -18,12 +19,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys servers under load, and restores them from a real S3 server: {@code ./dev suite s3}. */
-@EnabledIfSystemProperty(named = "logkv.s3", matches = "true")
+@InSuite("s3")
 class S3DisasterTest {
     private static final String URL = S3Site.BUCKET + "/my orders";
     private static final Duration LOSS_MAX = Duration.ofSeconds(5);

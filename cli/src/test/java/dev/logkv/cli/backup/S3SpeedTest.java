@@ -3,6 +3,8 @@ package dev.logkv.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.client.BlockingClient;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,19 +17,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Prints the rates of docs/operate/backups.md, with the candidates taking turns: {@code ./dev suite
- * s3-speed}.
+ * s3-speed -Dlogkv.effort=full}.
  */
-@EnabledIfSystemProperty(named = "logkv.s3", matches = "true")
+@InSuite("s3-speed")
 class S3SpeedTest {
-    private static final int MEGABYTES = Integer.getInteger("logkv.s3.megabytes", 5_000);
-    private static final int ROUNDS = Integer.getInteger("logkv.s3.rounds", 3);
-    private static final int WRITES = Integer.getInteger("logkv.s3.writes", 500_000);
+    private static final int MEGABYTES = Effort.of(100, 5_000);
+    private static final int ROUNDS = Effort.of(1, 3);
+    private static final int WRITES = Effort.of(20_000, 500_000);
     private static final String LAUNCHER = System.getProperty("logkv.root") + "/logkv";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

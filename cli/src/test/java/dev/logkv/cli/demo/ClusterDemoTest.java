@@ -1,19 +1,19 @@
 package dev.logkv.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.logkv.build.Effort;
 import dev.logkv.cli.Cli;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code demo --cluster}. Three JVMs take too long for an ordinary build. */
+/** Tests {@code demo --cluster}. */
 class ClusterDemoTest {
 
     @Test
+    @Tag("long")
     void demo_thatKillsTheLeader_findsEveryTrade_andLeavesNoProcess() {
-        assumeTrue(Effort.of(0, 1) == 1);
+
         List<ProcessHandle> before = ProcessHandle.current().children().toList();
 
         Cli.Result result = Cli.run("demo", "--cluster", "--count", 100);

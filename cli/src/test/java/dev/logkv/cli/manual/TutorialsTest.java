@@ -4,6 +4,7 @@ import static dev.logkv.cli.manual.Page.ROOT;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class TutorialsTest {
     static final List<String> TUTORIALS = List.of("embed", "replace-redis", "three-nodes");
 
-    private static final boolean IN_FULL = Boolean.getBoolean("logkv.tutorials");
+    private static final boolean IN_FULL = InSuite.Condition.isRunning("tutorials");
     private static final String SUITE_ONLY = "<!-- The rest runs only in";
     private static final Pattern PORT = Pattern.compile("\\b(639|700)\\d\\b");
     private static final int RAFT_PORT_OFFSET = 10_000;

@@ -1,24 +1,24 @@
 package dev.logkv.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.logkv.build.Effort;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code migrate} between LogKV clusters. Four JVMs take too long for an ordinary build. */
+/** Tests {@code migrate} between LogKV clusters. */
 class ClusterMigrateTest {
 
     @RegisterExtension final Servers servers = new Servers();
 
     @Test
+    @Tag("long")
     void migrate_fromOneShardToThree_movesKeysAndBuckets(@TempDir Path temp) throws Exception {
-        assumeTrue(Effort.of(0, 1) == 1);
+
         Server source = servers.logkvCluster(temp, 1, 1).getFirst();
         List<Server> nodes = servers.logkvCluster(temp, 3, 3);
         Server target = nodes.getLast();

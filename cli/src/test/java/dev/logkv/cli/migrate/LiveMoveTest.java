@@ -2,7 +2,10 @@ package dev.logkv.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.cli.Main;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,23 +14,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Moves a Redis under BullMQ's load with {@code migrate --follow}, on a small heap. It prints the
  * write pause as the application sees it; {@code bullmq/move.js} asserts that no job is lost.
  */
-@EnabledIfSystemProperty(named = "logkv.move", matches = "true", disabledReason = "suite move")
+@InSuite("move")
 class LiveMoveTest {
-    private static final int KEYS = Integer.getInteger("logkv.move.keys", 1_000_000);
-    private static final int JOBS_PER_SECOND = Integer.getInteger("logkv.move.rate", 300);
-
-    /** 0 for a standalone target; otherwise those of a cluster with one shard. */
-    private static final int NODES = Integer.getInteger("logkv.move.nodes", 0);
+    private static final int KEYS = Effort.of(50_000, 1_000_000);
+    private static final int JOBS_PER_SECOND = 300;
 
     /** Of ten keys, one is a hash, and two are strings with a deadline. */
     private static final String FILL =
@@ -43,8 +44,15 @@ class LiveMoveTest {
     @RegisterExtension final Servers servers = new Servers();
     @TempDir Path temp;
 
-    @Test
-    void follow_underBullMq_losesNoJob() throws Exception {
+    /** 0 stands for a standalone target, and any other number for a cluster with one shard. */
+    static IntStream nodeCounts() {
+        return IntStream.of(0, 3).limit(Effort.of(1, 2));
+    }
+
+    @ParameterizedTest(name = "{0} nodes")
+    @MethodSource("nodeCounts")
+    void follow_underBullMq_losesNoJob(int nodes) throws Exception {
+        Budget budget = Budget.startShare(1, (int) nodeCounts().count());
         install();
         Server source = servers.redis(temp);
         for (int from = 0; from < KEYS; from += 10_000) {
@@ -52,9 +60,9 @@ class LiveMoveTest {
                     .isNull();
         }
         Server target =
-                NODES == 0
+                nodes == 0
                         ? servers.logkvProcess(temp, List.of("--scripts"))
-                        : servers.logkvCluster(temp, NODES, 1, "--scripts").getFirst();
+                        : servers.logkvCluster(temp, nodes, 1, "--scripts").getFirst();
         Process application =
                 start(
                         List.of(
@@ -72,7 +80,7 @@ class LiveMoveTest {
 
         Process migration = start(command);
         awaitLine(migration, "ready;");
-        awaitLine(migration, "following:");
+        budget.rounds().forEach(_ -> awaitLine(migration, "following:"));
         finish(migration, "cutover\n");
         finish(application, "switch\n");
 

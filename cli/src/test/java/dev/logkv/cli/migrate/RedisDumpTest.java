@@ -3,15 +3,15 @@ package dev.logkv.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.logkv.build.InSuite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that payloads of {@code DUMP} go both ways between LogKV and {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+@InSuite("redis")
 class RedisDumpTest {
     @RegisterExtension final Servers servers = new Servers();
     @TempDir Path temp;

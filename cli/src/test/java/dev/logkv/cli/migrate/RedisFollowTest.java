@@ -2,6 +2,9 @@ package dev.logkv.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.ServerOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,14 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code migrate --follow} from {@code redis-server} 6.2 or later, or from Valkey. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+@InSuite("redis")
 class RedisFollowTest {
     /** Each # becomes a random digit. A server refuses the commands that it lacks. */
     private static final String[] WRITES =
@@ -53,7 +55,8 @@ class RedisFollowTest {
                         () -> writeUntilClosed(writer), Thread.ofPlatform().daemon()::start);
         var run = new FollowRun(temp, source, target);
 
-        for (int i = 0; i < 4; i++) {
+        Budget budget = Budget.startShare(4, 3);
+        for (int i = 0; budget.allows(i); i++) {
             sync(run, source, target);
             source.run("CLIENT KILL TYPE replica");
             target.run("CLIENT KILL TYPE normal");
@@ -157,7 +160,7 @@ class RedisFollowTest {
     }
 
     private static void writeUntilClosed(Server source) {
-        var random = new SplittableRandom(1);
+        var random = new SplittableRandom(Effort.seed(1));
         Pattern digit = Pattern.compile("#");
         while (true) {
             source.text(

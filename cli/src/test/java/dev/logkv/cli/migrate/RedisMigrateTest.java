@@ -3,18 +3,18 @@ package dev.logkv.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code migrate} from and to {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+@InSuite("redis")
 class RedisMigrateTest {
 
     @RegisterExtension final Servers servers = new Servers();

@@ -43,7 +43,7 @@ class ColumnCutterTest {
                     "\ud83d\ude00",
                     "\\N");
 
-    private final Random random = new Random(7);
+    private final Random random = new Random(Effort.seed(7));
     private final ColumnCutter cutter = new ColumnCutter();
 
     @Test

@@ -1,10 +1,10 @@
 package dev.logkv.cli.record;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,7 +23,7 @@ class RecordFuzzTest {
 
     @ParameterizedTest
     @MethodSource("targets")
-    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    @InSuite("fuzz")
     void read_whatJazzerFinds_readsOrRefusesAll(FuzzTarget target) throws Exception {
         JazzerRun.of(target);
     }

@@ -2,6 +2,7 @@ package dev.logkv.cli.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -200,7 +201,7 @@ class RoundTripTest {
 
     @Test
     void randomText_comesBack() throws Exception {
-        long seed = 42;
+        long seed = Effort.seed(42);
         var random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             add(trickyText(random), trickyText(random));
@@ -218,7 +219,7 @@ class RoundTripTest {
 
     @Test
     void bytes_comeBack() throws Exception {
-        long seed = 42;
+        long seed = Effort.seed(42);
         var random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             byte[] key = new byte[random.nextInt(20)];

@@ -2,6 +2,9 @@ package dev.logkv.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.cli.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,26 +16,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Loads a server that the launcher has started with its defaults in a memory cgroup: {@code ./dev
  * suite memory}.
  */
-@EnabledIfSystemProperty(named = "logkv.memory", matches = "true")
+@InSuite("memory")
 class MemoryLimitTest {
     private static final int LIMIT_MIB = Integer.getInteger("logkv.memory.mib", 256);
     private static final int SECONDS_FULL = 600;
-    private static final int SECONDS = Integer.getInteger("logkv.memory.seconds", SECONDS_FULL);
+    private static final long SECONDS =
+            Budget.seconds() > 0 ? Budget.seconds() : Effort.of(20, SECONDS_FULL);
 
     /** Further flags of the server, separated by commas. */
     private static final String FLAGS = System.getProperty("logkv.memory.flags", "");
 
     private static final Path ROOT =
             Path.of(System.getProperty("logkv.root", "..")).toAbsolutePath();
-    private static final String LAUNCHER =
-            System.getProperty("logkv.memory.launcher", ROOT.resolve("logkv").toString());
+    private static final String LAUNCHER = ROOT.resolve("logkv").toString();
     private static final long POLL_NANOS = 20_000_000;
 
     @TempDir Path temp;

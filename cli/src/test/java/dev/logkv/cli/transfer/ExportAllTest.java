@@ -61,7 +61,7 @@ class ExportAllTest {
         Path file = temp.resolve("all.jsonl");
         try (LogKV db = LogKV.open(store)) {
             if (seed > 0) {
-                fill(db, new Random(seed));
+                fill(db, new Random(Effort.seed(0) + seed));
             }
             Cli.Result exported = Cli.run("export", store, "--all", "-o", file);
             assertThat(exported.exitCode()).as(exported.err()).isZero();

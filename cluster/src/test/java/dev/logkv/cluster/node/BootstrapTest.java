@@ -3,6 +3,7 @@ package dev.logkv.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Identity;
@@ -39,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class BootstrapTest {
-    private static final int ORDERS = Integer.getInteger("logkv.cluster.bootstraps", 1);
-    private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
+
+    private static final long SEED = Effort.seed(1);
     private static final int SHARDS = 2;
     private static final int STEPS = 10;
 
@@ -68,7 +69,8 @@ class BootstrapTest {
                             store.bucket(TestNode.BUCKET)
                                     .put(TestNode.bytes("salt"), TestNode.bytes(Identity.newId()));
         }
-        for (long seed = SEED; seed < SEED + ORDERS; seed++) {
+        Budget budget = Budget.start(1);
+        for (long seed = SEED; budget.allows(seed - SEED); seed++) {
             System.out.println("seed " + seed);
             try {
                 disturb(new Random(seed * 0x9E3779B97F4A7C15L));

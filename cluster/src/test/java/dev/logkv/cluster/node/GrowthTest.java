@@ -2,7 +2,6 @@ package dev.logkv.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.raft.RaftGroup;
@@ -55,7 +54,7 @@ class GrowthTest {
             assertThat(entriesOf(leader, new Effects(List.of(), 0, false, true))).isPositive();
 
             List<TestNode> lost = cluster.followers(0);
-            lost.forEach(TestNode::close);
+            TestNode.closeAll(lost);
             Replica replica = leader.replica(0);
             CompletableFuture<?> read =
                     replica.beginRound(leader.millis()) == null
@@ -81,7 +80,7 @@ class GrowthTest {
             survivor.close();
             cluster.leader(0).split(0);
             TestNode lost = cluster.put(1, "lost", "v");
-            cluster.running().forEach(TestNode::close);
+            TestNode.closeAll(cluster.running());
             recover(cluster, survivor.restart());
 
             assertThat(lost.restart().ended.join()).contains("recovered without this node");
@@ -91,22 +90,34 @@ class GrowthTest {
     @Test
     @Tag("long")
     void recover_withASplitOnlyInTheLog_startsBothHalves() {
-        try (var cluster = new TestCluster(root, 1).grow(1)) {
+        Race.repeatUntilWon(
+                attempt -> recoversFromAnUncommittedSplit(root.resolve("attempt" + attempt)));
+    }
+
+    /** Returns false if the leader notices the loss of its follower before it appends the split. */
+    private static boolean recoversFromAnUncommittedSplit(Path directory) {
+        try (var cluster = new TestCluster(directory, 1).grow(1)) {
             TestNode leader = cluster.put(0, "k", "v");
             TestNode follower = cluster.followers(0).getFirst();
             RaftGroup lost = follower.shard(0).group();
             var closing = CompletableFuture.runAsync(follower::close);
             TestNode.await(() -> !lost.isAlive());
             ShardReplica replica = leader.shard(0);
-            assumeTrue(replica.beginRound(leader.millis()) != null, "it has noticed the loss");
+            if (replica.beginRound(leader.millis()) == null) {
+                closing.join();
+                return false;
+            }
             long before = replica.group().lastIndex();
             replica.splitting().splitWithRound(replica.slots().upperHalf(), List.of());
             var _ = replica.commit(READ);
             closing.join();
-            assumeTrue(replica.group().lastIndex() > before, "it has noticed the loss");
+            if (replica.group().lastIndex() == before) {
+                return false;
+            }
             recover(cluster, leader);
 
             assertThat(cluster.leader(1).get(1, "k")).isNotNull();
+            return true;
         }
     }
 

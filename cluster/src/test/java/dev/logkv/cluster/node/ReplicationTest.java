@@ -126,7 +126,7 @@ class ReplicationTest {
         List<TestNode> followers = cluster.followers(0);
         Replica replica = leader.replica(0);
         replica.beginRound(leader.millis());
-        followers.parallelStream().forEach(TestNode::close);
+        TestNode.closeAll(followers);
 
         CompletableFuture<Void> commit =
                 replica.commit(TestNode.put("undecided", bytes("v"), Write.NO_DEADLINE));
@@ -271,7 +271,7 @@ class ReplicationTest {
         cluster.assertConverges(0);
         String voteFile = "raft/" + leader.files(0).shard().group() + "/current/raft-meta";
         List<TestNode> nodes = cluster.running();
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         for (TestNode node : nodes) {
             Files.write(node.shardPath(0, voteFile), new byte[0]);
         }

@@ -122,6 +122,6 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 }

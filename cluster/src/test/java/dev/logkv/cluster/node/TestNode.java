@@ -51,7 +51,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
             new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 200) * 50);
 
     static {
-        RATIS.setLevel(java.util.logging.Level.parse(System.getProperty("logkv.ratis.log", "OFF")));
+        RATIS.setLevel(java.util.logging.Level.OFF);
     }
 
     final Path directory;
@@ -80,6 +80,14 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
         while (!condition.getAsBoolean()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
+    }
+
+    /** Closes nodes at the same time, since each waits up to a second for Ratis's log worker. */
+    public static void closeAll(List<TestNode> nodes) {
+        nodes.stream()
+                .map(node -> CompletableFuture.runAsync(node::close, Thread.ofPlatform()::start))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     public static byte[] bytes(String text) {

@@ -2,17 +2,17 @@ package dev.logkv.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.cluster.node.TestCluster;
 import dev.logkv.cluster.node.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Waits for one of Ratis's timeouts, so only the suite {@code faults} runs it. */
-@EnabledIfSystemProperty(named = "logkv.cluster.faults", matches = "\\d+")
+@InSuite("faults")
 class DeadNewcomerTest {
     @Test
     void reconfigure_newcomerIsDeadAndTheLeaderBusy_givesUp(@TempDir Path root) {

@@ -1,8 +1,8 @@
 package dev.logkv.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.logkv.cluster.node.Race;
 import dev.logkv.cluster.node.TestCluster;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -23,19 +23,28 @@ class LostAcknowledgementTest {
     void leader_ofAnIdleShard_learnsThatTheFollowerHasTheLastEntry(@TempDir Path root)
             throws ReflectiveOperationException {
         try (TestCluster cluster = new TestCluster(root, 1).grow(2)) {
-            RaftGroup group = cluster.put(0, "key", "value").shard(0).group();
-            FollowerInfo follower = anyFollower(group);
-            long last = group.lastIndex();
-            cluster.await(() -> follower.getCommitIndex() >= last || !group.leads());
-
-            Field match = follower.getClass().getDeclaredField("matchIndex");
-            match.setAccessible(true);
-            ((RaftLogIndex) match.get(follower)).setUnconditionally(last - 1, _ -> {});
-
-            cluster.await(() -> follower.getMatchIndex() >= last || !group.leads());
-            assumeTrue(group.leads(), "an election has intervened");
-            assertThat(group.lastIndex()).as("no entry has repaired it").isEqualTo(last);
+            Race.repeatUntilWon(_ -> recoversALostAcknowledgement(cluster));
         }
+    }
+
+    /** Returns false if an election intervenes. */
+    private static boolean recoversALostAcknowledgement(TestCluster cluster)
+            throws ReflectiveOperationException {
+        RaftGroup group = cluster.put(0, "key", "value").shard(0).group();
+        FollowerInfo follower = anyFollower(group);
+        long last = group.lastIndex();
+        cluster.await(() -> follower.getCommitIndex() >= last || !group.leads());
+
+        Field match = follower.getClass().getDeclaredField("matchIndex");
+        match.setAccessible(true);
+        ((RaftLogIndex) match.get(follower)).setUnconditionally(last - 1, _ -> {});
+
+        cluster.await(() -> follower.getMatchIndex() >= last || !group.leads());
+        if (!group.leads()) {
+            return false;
+        }
+        assertThat(group.lastIndex()).as("no entry has repaired it").isEqualTo(last);
+        return true;
     }
 
     private static FollowerInfo anyFollower(RaftGroup group) throws ReflectiveOperationException {

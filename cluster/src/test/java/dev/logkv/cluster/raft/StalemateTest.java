@@ -77,7 +77,7 @@ class StalemateTest {
                                                     .addAllOldPeers(peers.subList(0, 3))
                                                     .addAllPeers(peers))
                                     .build());
-            cluster.nodes.parallelStream().forEach(TestNode::close);
+            TestNode.closeAll(cluster.nodes);
 
             for (TestNode node : cluster.nodes) {
                 Files.write(node.openSegment(0), joint, StandardOpenOption.APPEND);

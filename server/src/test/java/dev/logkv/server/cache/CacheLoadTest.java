@@ -2,7 +2,10 @@ package dev.logkv.server.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.DiskUse;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.RedisProcess;
@@ -11,18 +14,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes many times a cache's bound, and watches its directory. */
-@EnabledIfSystemProperty(named = "logkv.cache", matches = "true", disabledReason = "suite cache")
+@InSuite("cache")
 class CacheLoadTest {
-    private static final long BOUND = Long.getLong("logkv.cache.mebibytes", 32) << 20;
-    private static final int TIMES = Integer.getInteger("logkv.cache.times", 10);
+    private static final long BOUND = 32 << 20;
+    private static final int TIMES = Effort.of(2, 10);
     private static final int VALUE_BYTES = 900;
 
     @TempDir Path directory;
@@ -72,7 +75,8 @@ class CacheLoadTest {
         try (var disk = new DiskUse(directory);
                 LogKVServer server = start(BOUND);
                 var client = new RespClient(server.address())) {
-            write(client, command, valueBytes, perKey, TIMES * BOUND);
+            Budget budget = Budget.startShare(TIMES, 9);
+            write(client, command, valueBytes, perKey, written -> budget.allows(written / BOUND));
             check(command + " of " + valueBytes, disk, server);
         }
     }
@@ -110,9 +114,18 @@ class CacheLoadTest {
 
     private static void write(
             RespClient client, String command, int valueBytes, int perKey, long bytes) {
+        write(client, command, valueBytes, perKey, written -> written + valueBytes <= bytes);
+    }
+
+    private static void write(
+            RespClient client,
+            String command,
+            int valueBytes,
+            int perKey,
+            LongPredicate continuesAfterBytes) {
         String value = "v".repeat(valueBytes);
         int pipeline = Math.clamp((4 << 20) / valueBytes, 1, 256);
-        for (long i = 0; i < bytes / valueBytes; ) {
+        for (long i = 0; continuesAfterBytes.test(i * valueBytes); ) {
             for (int sent = 0; sent < pipeline; sent++, i++) {
                 String key = command + i / perKey;
                 switch (command) {

@@ -3,6 +3,9 @@ package dev.logkv.server.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -23,15 +26,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares categories and permissions with those of {@code redis-server}. */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+@InSuite("redis")
 class RedisAclTest {
-    private static final long SEED = Long.getLong("logkv.redis.seed", 1);
-    private static final int REQUESTS = 100_000;
+    private static final long SEED = Effort.seed(1);
+    private static final int REQUESTS_MIN = 20_000;
     private static final int USERS = 200;
 
     /** The commands with keys or channels that the workload lacks. */
@@ -103,7 +105,8 @@ class RedisAclTest {
         var mismatches = new TreeMap<String, String>();
         var verdicts = new TreeMap<String, Integer>();
         var workload = new Workload(SEED, Reference.REDIS_7_0);
-        for (int count = 0; count < REQUESTS; ) {
+        int count = 0;
+        for (Budget budget = Budget.start(REQUESTS_MIN); budget.allows(count); ) {
             var batch = new ArrayList<>(workload.next());
             batch.add(Request.of(pick(OTHERS).split(" ")));
             for (Request request : batch) {
@@ -131,7 +134,7 @@ class RedisAclTest {
         }
         System.out.println("seed " + SEED + ": " + verdicts);
         assertThat(String.join("\n", mismatches.values())).isEmpty();
-        assertThat(verdicts.get("+OK")).isBetween(REQUESTS / 10, REQUESTS * 9 / 10);
+        assertThat(verdicts.get("+OK")).isBetween(count / 10, count / 10 * 9);
     }
 
     /** LogKV refuses a request whose keys it cannot find. Redis leaves that to the command. */

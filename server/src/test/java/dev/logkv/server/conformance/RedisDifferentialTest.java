@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -20,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,12 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
  * the keyspace notifications and the data. LogKV is restarted after each session of commands, and
  * the sessions alternate between RESP2 and RESP3.
  */
-@EnabledIfSystemProperty(named = "logkv.redis", matches = "true", disabledReason = "suite redis")
+@InSuite("redis")
 class RedisDifferentialTest {
-    private static final long SEED = Long.getLong("logkv.redis.seed", 1);
-    private static final long COMMANDS = Long.getLong("logkv.redis.commands", 1_000_000);
+    private static final long SEED = Effort.seed(1);
+
     private static final String PROGRAM = System.getProperty("logkv.redis.server", "redis-server");
     private static final int SESSION_COMMANDS = 10_000;
+
+    /** Enough for a restart after each kind of session. */
+    private static final int SESSIONS_MIN = 6;
+
+    /**
+     * The run continues beyond its budget, up to this length, until every command has succeeded.
+     */
+    private static final int SESSIONS_TO_COVER_MAX = 100;
 
     /** The commands and events that differ. The run resumes with empty databases. */
     private final Set<String> mismatches = new TreeSet<>();
@@ -48,14 +58,22 @@ class RedisDifferentialTest {
 
     @Test
     void randomCommands_onBothServers_giveTheSameRepliesEventsAndData() throws IOException {
+        Budget budget = Budget.start(SESSIONS_MIN);
         int sessions = 0;
+        var untried = new TreeSet<>(dataCommands());
+        assertThat(untried).contains("get", "object|encoding");
         try (var redis = new RedisProcess(PROGRAM, directory)) {
             reference = redis.reference();
             workload = new Workload(SEED, reference);
-            for (; step < COMMANDS; sessions++) {
+            untried.removeIf(workload::leavesOut);
+            for (;
+                    budget.allows(sessions)
+                            || (!untried.isEmpty() && sessions < SESSIONS_TO_COVER_MAX);
+                    sessions++) {
                 try (LogKV store = open();
                         LogKVServer server = serve(store)) {
                     runSession(redis.address(), server.address(), 2 + sessions % 2);
+                    untried.removeAll(succeeded);
                     // Recovery finds the session's writes in the log, in a table or compacted.
                     switch (sessions % 5) {
                         case 1, 2 -> store.flush();
@@ -79,16 +97,11 @@ class RedisDifferentialTest {
         assertThat(mismatches)
                 .as("mismatches, of which the first of each kind is printed")
                 .isEmpty();
+        assertThat(untried).as("data commands that need a line in commands.txt").isEmpty();
         try (LogKV store = open();
                 LogKVServer server = serve(store);
                 var client = new RespClient(server.address())) {
 
-            assertThat(dataCommands(client.send("COMMAND").readTree()))
-                    .as("data commands, which need a line in commands.txt or a longer run")
-                    .contains("get", "object|encoding")
-                    .filteredOn(name -> !workload.leavesOut(name))
-                    .filteredOn(name -> !succeeded.contains(name))
-                    .isEmpty();
             deleteEachKey(client);
             assertThat(List.of("redis.keys", "redis.elements", "redis.scores", "redis.expiry"))
                     .as("buckets after the deletion of each key")
@@ -97,7 +110,7 @@ class RedisDifferentialTest {
     }
 
     private void runSession(InetSocketAddress redis, InetSocketAddress logkv, int protocol) {
-        long end = Math.min(step + SESSION_COMMANDS, COMMANDS);
+        long end = step + SESSION_COMMANDS;
         while (step < end) {
             List<Request> batch = List.of();
             try (var comparison = new Comparison(reference, redis, logkv, protocol, succeeded)) {
@@ -153,6 +166,14 @@ class RedisDifferentialTest {
         for (String database : Arguments.DATABASES) {
             client.call("SELECT", database);
             client.list("KEYS", "*").forEach(key -> client.call("DEL", key));
+        }
+    }
+
+    private static List<String> dataCommands() {
+        try (LogKV store = LogKV.inMemory();
+                LogKVServer server = serve(store);
+                var client = new RespClient(server.address())) {
+            return dataCommands(client.send("COMMAND").readTree());
         }
     }
 

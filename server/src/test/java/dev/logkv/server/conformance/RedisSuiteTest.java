@@ -1,19 +1,16 @@
 package dev.logkv.server.conformance;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the units of Redis's suite that need no scripts; see {@link SuiteComparison}. */
-@EnabledIfSystemProperty(
-        named = "logkv.redis",
-        matches = "true",
-        disabledReason = "suite redis-suite")
+@InSuite("redis-suite")
 class RedisSuiteTest {
     private static final String UNITS =
             "type/string,type/incr,expire,keyspace,dump,scan,multi,protocol,quit,pubsub,type/hash,type/set,type/zset,type/list,type/stream,type/stream-cgroups,bitops,bitfield,hyperloglog,geo";
@@ -21,14 +18,11 @@ class RedisSuiteTest {
 
     @Test
     void redisSuite_onLogKV_failsOnlyTheListedTests(@TempDir Path directory) throws IOException {
-        String selected = System.getProperty("logkv.redis.units", UNITS);
+
         new SuiteComparison(
                         getClass(),
                         directory,
                         ServerOptions.builder().port(0).ioThreads(TestServer.IO_THREADS).build())
-                .verify(
-                        List.of(selected.split(",")),
-                        List.of(UNITS.split(",")),
-                        PASSED_PERCENT_MIN);
+                .verify(List.of(UNITS.split(",")), PASSED_PERCENT_MIN);
     }
 }

@@ -1,9 +1,11 @@
 package dev.logkv.server.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.Effort;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.MissingDisk;
@@ -68,12 +70,11 @@ public final class SuiteComparison {
     }
 
     /**
-     * Runs units, prints a table of the results, and checks them.
-     *
-     * @param known all units that the list of failures may name
+     * Runs the units that {@link Effort#selects}, prints a table of the results, and checks them.
      */
-    public void verify(List<String> units, List<String> known, double passedPercentMin)
-            throws IOException {
+    public void verify(List<String> known, double passedPercentMin) throws IOException {
+        List<String> units = known.stream().filter(Effort::selects).toList();
+        assumeFalse(units.isEmpty(), "no unit is selected");
         System.out.print("| unit | Redis passes | left out | LogKV passes | share |\n");
         var total = new Tally(0, 0, 0);
         for (String unit : units) {
@@ -85,7 +86,9 @@ public final class SuiteComparison {
         disk.report();
         assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
         assertThat(listed).extracting(Failure::unit).isSubsetOf(known);
-        assertThat(total.percent()).isGreaterThanOrEqualTo(passedPercentMin);
+        if (units.equals(known)) {
+            assertThat(total.percent()).isGreaterThanOrEqualTo(passedPercentMin);
+        }
     }
 
     private Tally run(String unit) throws IOException {

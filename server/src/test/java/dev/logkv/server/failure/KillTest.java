@@ -3,6 +3,7 @@ package dev.logkv.server.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -36,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class KillTest {
-    private static final long SEED = Long.getLong("logkv.kill.seed", 1);
-    private static final int KILLS = Effort.of(1, 50); // with sync, and as many without
+    private static final long SEED = Effort.seed(1);
+
     private static final int OPERATIONS_PER_KILL_MAX = Effort.of(1_500, 6_000);
     private static final int CLIENTS = 50;
     private static final int PIPELINE_MAX = 16;
@@ -53,7 +54,8 @@ class KillTest {
     void restart_afterKills_hasEveryAcknowledgedWriteAndNoPartialTransaction(boolean sync)
             throws IOException {
         var random = new SplittableRandom(sync ? -SEED : SEED);
-        for (int kill = 0; kill < KILLS; kill++) {
+        int kills = 0;
+        for (Budget budget = Budget.startShare(1, 2); budget.allows(kills); kills++) {
             long killAt =
                     acknowledged.get()
                             + random.nextInt(OPERATIONS_PER_KILL_MAX / 3, OPERATIONS_PER_KILL_MAX);
@@ -70,7 +72,7 @@ class KillTest {
                 Locale.ROOT,
                 "kill -9, sync %s: %d kills, %,d operations acknowledged, %,d more recovered, seed %d\n",
                 sync,
-                KILLS,
+                kills,
                 acknowledged.get(),
                 recoveredUnacknowledged,
                 SEED);
@@ -88,7 +90,7 @@ class KillTest {
 
     private void assertDetected(Fault fault, String message) throws IOException {
         try (ChildServer server = start(false, fault)) {
-            load(server, 500, new SplittableRandom(SEED));
+            load(server, 500, new SplittableRandom(1));
         }
         assertThatThrownBy(this::checkStore)
                 .isInstanceOf(AssertionError.class)

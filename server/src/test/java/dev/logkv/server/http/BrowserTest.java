@@ -2,6 +2,7 @@ package dev.logkv.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.FakeCluster;
@@ -15,14 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the status page in Chromium. */
-@EnabledIfSystemProperty(
-        named = "logkv.browser",
-        matches = "true",
-        disabledReason = "suite browser")
+@InSuite("browser")
 class BrowserTest {
     private static final String SCRIPT = "<script>window.ran=1</script>";
     private static final String IMAGE = "<img/src=x/onerror=window.ran=1>";

@@ -1,9 +1,9 @@
 package dev.logkv.server.rdb;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Fuzzes the RDB parser. */
 class RdbFuzzTest {
@@ -13,7 +13,7 @@ class RdbFuzzTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    @InSuite("fuzz")
     void read_whatJazzerFinds_givesValuesOrAFormatError() throws Exception {
         JazzerRun.of(RdbFuzz.TARGET);
     }

@@ -1,9 +1,9 @@
 package dev.logkv.server.resp;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Fuzzes the request parser with arbitrary bytes. */
 class RequestFuzzTest {
@@ -14,7 +14,7 @@ class RequestFuzzTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    @InSuite("fuzz")
     void next_whatJazzerFinds_givesRequestsOrAProtocolError() throws Exception {
         JazzerRun.of(RequestFuzz.TARGET);
     }

@@ -2,6 +2,7 @@ package dev.logkv.server.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.resp.RequestFuzz.Parsed;
 import java.util.List;
@@ -14,7 +15,9 @@ class RequestParserTest {
 
     @Test
     void next_randomRequestsInRandomPieces_returnsThem() {
-        for (int seed = 0; seed < Effort.of(100, 2_000); seed++) {
+        Budget budget = Budget.start(100);
+        for (int round = 0; budget.allows(round); round++) {
+            long seed = Effort.seed(0) + round;
             var random = new SplittableRandom(seed);
             List<List<String>> requests = Stream.generate(() -> request(random)).limit(5).toList();
             int pieceBytesMax = 2 << random.nextInt(16);

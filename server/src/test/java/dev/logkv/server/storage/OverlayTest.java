@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Committer;
@@ -36,8 +37,9 @@ class OverlayTest {
 
     @Test
     void randomOperations_withSavepointsAndCommits_matchTheModel() {
-        var random = new Random(45);
-        for (int round = 0; round < Effort.of(400, 20_000); round++) {
+        var random = new Random(Effort.seed(45));
+        Budget budget = Budget.start(400);
+        for (int round = 0; budget.allows(round); round++) {
             for (int command = random.nextInt(5); command > 0; command--) {
                 savepoint(random, 0);
             }

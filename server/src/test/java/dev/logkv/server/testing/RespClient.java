@@ -155,7 +155,7 @@ public final class RespClient implements AutoCloseable {
         String line = line();
         if (type == '$' || type == '=') {
             int length = Integer.parseInt(line);
-            return length < 0 ? "nil" : Text.of(in.readNBytes(length)) + line();
+            return length < 0 ? "nil" : bulk(length);
         }
         if ("*%~>".indexOf(type) < 0) {
             return type + line;
@@ -168,6 +168,12 @@ public final class RespClient implements AutoCloseable {
         return count < 0 ? "*nil" : new Aggregate(type, elements);
     }
 
+    private String bulk(int length) throws IOException {
+        byte[] bytes = new byte[length];
+        in.readNBytes(bytes, 0, length); // line() reports an early end of the stream
+        return Text.of(bytes).concat(line());
+    }
+
     private String line() throws IOException {
         var line = new StringBuilder();
         for (int next = in.read(); next != '\r'; next = in.read()) {
@@ -176,7 +182,9 @@ public final class RespClient implements AutoCloseable {
             }
             line.append((char) next);
         }
-        assertThat(in.read()).isEqualTo('\n');
+        if (in.read() != '\n') {
+            throw new AssertionError("no line feed after " + line);
+        }
         return line.toString();
     }
 

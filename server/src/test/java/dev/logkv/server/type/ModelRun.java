@@ -2,7 +2,7 @@ package dev.logkv.server.type;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.build.Effort;
+import dev.logkv.build.Budget;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
@@ -43,9 +43,14 @@ public final class ModelRun {
         this.longPercent = longPercent;
     }
 
-    /** Runs batches of commands, each of which the generator adds with {@link #expect}. */
-    public void run(Runnable generator) {
-        for (int batch = 1; batch <= Effort.of(60, 2_000); batch++) {
+    /**
+     * Runs batches of commands, each of which the generator adds with {@link #expect}.
+     *
+     * @param runs the number of runs that share the test class's {@link Budget}
+     */
+    public void run(int runs, Runnable generator) {
+        Budget budget = Budget.startShare(60, runs);
+        for (int batch = 1; budget.allows(batch - 1); batch++) {
             for (int i = random.nextInt(30); i >= 0; i--) {
                 generator.run();
             }

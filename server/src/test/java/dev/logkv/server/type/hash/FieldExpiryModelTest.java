@@ -2,6 +2,7 @@ package dev.logkv.server.type.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.ModelRun;
 import java.util.ArrayList;
@@ -28,10 +29,10 @@ class FieldExpiryModelTest {
     @ParameterizedTest
     @CsvSource({"1, 3, 0", "2, 60, 8"})
     void commands_atRandom_matchTheModelAndLeakNothing(long seed, int universe, int longPercent) {
-        random.setSeed(seed);
+        random.setSeed(Effort.seed(0) + seed);
         run = new ModelRun(server, random, universe, longPercent);
 
-        run.run(this::addCommand);
+        run.run(2, this::addCommand);
 
         run.expect(":1", "HSET", "h", "kept", 1);
         values.put("kept", "1");

@@ -2,6 +2,7 @@ package dev.logkv.server.type.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.ModelRun;
 import java.util.ArrayList;
@@ -25,10 +26,10 @@ class HashModelTest {
     @ParameterizedTest
     @CsvSource({"1, 12, 0", "2, 250, 0", "3, 8, 4", "4, 200, 30"})
     void commands_atRandom_matchTheModelAndLeakNothing(long seed, int universe, int longPercent) {
-        random.setSeed(seed);
+        random.setSeed(Effort.seed(0) + seed);
         run = new ModelRun(server, random, universe, longPercent);
 
-        run.run(this::addCommand);
+        run.run(4, this::addCommand);
 
         run.drain("HDEL", "h", model.keySet());
         assertThat(server.elements()).isZero();

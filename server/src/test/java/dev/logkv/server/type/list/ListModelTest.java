@@ -2,6 +2,7 @@ package dev.logkv.server.type.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compares random list commands with a model, across the limits of chunks and nodes. */
 @Tag("slow")
 class ListModelTest {
-    private static final int BATCHES = Effort.of(80, 3_000);
 
     @RegisterExtension final TestServer server = new TestServer();
 
@@ -32,8 +32,9 @@ class ListModelTest {
     void commands_atRandom_matchTheModelAndLeakNothing(long seed, int padding, int burst) {
         this.padding = padding;
         this.burst = burst;
-        random.setSeed(seed);
-        for (int batch = 0; batch < BATCHES; batch++) {
+        random.setSeed(Effort.seed(0) + seed);
+        Budget budget = Budget.startShare(80, 5);
+        for (int batch = 0; budget.allows(batch); batch++) {
             for (int i = random.nextInt(30); i >= 0; i--) {
                 addCommand(random.nextInt(2));
             }

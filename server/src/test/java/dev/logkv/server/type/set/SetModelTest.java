@@ -2,6 +2,7 @@ package dev.logkv.server.type.set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.ModelRun;
 import java.util.List;
@@ -26,10 +27,10 @@ class SetModelTest {
     @ParameterizedTest
     @CsvSource({"1, 12, 0", "2, 300, 0", "3, 10, 6", "4, 200, 30"})
     void commands_atRandom_matchTheModelAndLeakNothing(long seed, int universe, int longPercent) {
-        random.setSeed(seed);
+        random.setSeed(Effort.seed(0) + seed);
         run = new ModelRun(server, random, universe, longPercent);
 
-        run.run(() -> addCommand(key(), universe));
+        run.run(4, () -> addCommand(key(), universe));
 
         for (int key = 0; key < sets.size(); key++) {
             run.drain("SREM", key, sets.get(key));

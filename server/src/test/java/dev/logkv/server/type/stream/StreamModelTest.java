@@ -2,6 +2,7 @@ package dev.logkv.server.type.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.ModelRun;
 import java.util.Collection;
@@ -33,12 +34,12 @@ class StreamModelTest {
     @ParameterizedTest
     @CsvSource({"1, 5, 0", "2, 3000, 2"})
     void commands_atRandom_matchTheModelAndLeakNothing(long seed, int valueBytes, int longPercent) {
-        random.setSeed(seed);
+        random.setSeed(Effort.seed(0) + seed);
         valueBytesMax = valueBytes;
         run = new ModelRun(server, random, 4, longPercent);
         run.expect("+OK", "XGROUP", "CREATE", "s", "g", 0, "MKSTREAM");
 
-        run.run(this::addCommand);
+        run.run(2, this::addCommand);
 
         // An approximate trim takes its result from the counts of the nodes.
         run.expect(":" + entries.size(), "XTRIM", "s", "MAXLEN", "~", 0, "LIMIT", 0);

@@ -2,6 +2,7 @@ package dev.logkv.server.type.string;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.RespClient;
@@ -91,10 +92,11 @@ class StringCommandsTest {
 
     @Test
     void randomEdits_acrossPageBoundaries_matchAnArray() {
-        var random = new Random(7);
+        var random = new Random(Effort.seed(7));
         RespClient client = server.client();
         var model = new StringBuilder();
-        for (int step = 0; step < Effort.of(600, 30_000); step++) {
+        Budget budget = Budget.start(600);
+        for (int step = 0; budget.allows(step); step++) {
             byte[] bytes =
                     new byte
                             [1

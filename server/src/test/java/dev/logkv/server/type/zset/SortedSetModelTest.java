@@ -2,6 +2,7 @@ package dev.logkv.server.type.zset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.ModelRun;
 import java.util.ArrayList;
@@ -45,10 +46,10 @@ class SortedSetModelTest {
             long seed, int universe, int longPercent, boolean lexicographic) {
         this.universe = universe;
         this.lexicographic = lexicographic;
-        random.setSeed(seed);
+        random.setSeed(Effort.seed(0) + seed);
         run = new ModelRun(server, random, universe, longPercent);
 
-        run.run(() -> addCommand(random.nextInt(2)));
+        run.run(6, () -> addCommand(random.nextInt(2)));
 
         for (int key = 0; key < sets.size(); key++) {
             run.drain("ZREM", key, sets.get(key).keySet());

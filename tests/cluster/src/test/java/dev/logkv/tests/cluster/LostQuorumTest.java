@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
@@ -16,11 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the recovery from a lost majority, with real processes. */
-@EnabledIfSystemProperty(named = "logkv.cluster.faults", matches = "\\d+")
+@InSuite("faults")
 class LostQuorumTest {
     private static final int KEYS = 100;
 

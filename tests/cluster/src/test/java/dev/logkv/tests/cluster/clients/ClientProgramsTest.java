@@ -3,6 +3,7 @@ package dev.logkv.tests.cluster.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,14 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a cluster through redis-cli, redis-benchmark and ioredis, which npm installs. */
-@EnabledIfSystemProperty(
-        named = SharedCluster.PROFILE,
-        matches = "true",
-        disabledReason = "suite clients")
+@InSuite("clients")
 class ClientProgramsTest extends SharedCluster {
 
     @TempDir static Path project;

@@ -2,22 +2,19 @@ package dev.logkv.tests.cluster.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /** Loads functions into a cluster as Jedis and {@code redis-cli} do. */
-@EnabledIfSystemProperty(
-        named = SharedCluster.PROFILE,
-        matches = "true",
-        disabledReason = "suite clients")
+@InSuite("clients")
 class FunctionClientsTest {
     private static final String LIBRARY =
             "#!lua name=lib\nredis.register_function('f', function() return '%s' end)";

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestNode;
 import io.lettuce.core.ReadFrom;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.AbstractTransaction;
 import redis.clients.jedis.ClusterPipeline;
 import redis.clients.jedis.CommandArguments;
@@ -201,7 +201,7 @@ class JavaClientsTest extends SharedCluster {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "suite clients")
+    @InSuite("clients")
     void clients_afterABrokenConnection_resendAWriteUnlessConfiguredNotTo() {
         for (Failover.Client client : writers()) {
             assertThat(Failover.resends(cluster, client))
@@ -239,7 +239,7 @@ class JavaClientsTest extends SharedCluster {
 
     @Test
     @Order(LAST - 1)
-    @EnabledIfSystemProperty(named = PROFILE, matches = "true", disabledReason = "suite clients")
+    @InSuite("clients")
     void clients_leaderTerminated_continueAndLoseNothing() {
         Failover.run(cluster, TestNode::terminate, writers()).restart();
         rebalance();
@@ -265,7 +265,7 @@ class JavaClientsTest extends SharedCluster {
                         "Lettuce, at most once",
                         false,
                         lettuce(AT_MOST_ONCE).connect().sync()::rpush));
-        if (Boolean.getBoolean(PROFILE)) {
+        if (IS_IN_SUITE) {
             writers.add(
                     new Failover.Client(
                             "Jedis", true, jedis(RedisClusterClient.DEFAULT_MAX_ATTEMPTS)::rpush));

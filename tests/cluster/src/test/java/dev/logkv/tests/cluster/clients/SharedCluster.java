@@ -2,12 +2,12 @@ package dev.logkv.tests.cluster.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("shardCounts")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class SharedCluster {
-    /** The system property that the suite {@code clients} sets. */
-    static final String PROFILE = "logkv.clients";
+    static final boolean IS_IN_SUITE = InSuite.Condition.isRunning("clients");
 
     /** The order of a test that stops a node, which is after the others. */
     static final int LAST = Integer.MAX_VALUE;
@@ -42,9 +41,7 @@ abstract class SharedCluster {
 
     /** With two shards, there are two masters and a replica. */
     static IntStream shardCounts() {
-        String counts = Boolean.getBoolean(PROFILE) ? "1,6" : "2";
-        return Stream.of(System.getProperty(PROFILE + ".shards", counts).split(","))
-                .mapToInt(Integer::parseInt);
+        return IS_IN_SUITE ? IntStream.of(1, 6) : IntStream.of(2);
     }
 
     @BeforeParameterizedClassInvocation

@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.tests.cluster.harness.NodeMain;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
@@ -14,7 +15,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -25,12 +29,15 @@ import java.util.stream.Stream;
  * The seed fixes the order of the faults; their victims and timing also depend on the elections.
  */
 final class FaultRun implements AutoCloseable {
+    /** Starts the line that is printed after each fault, and precedes its name. */
+    static final String SURVIVED = "survived ";
+
     private static final int NODES = 3;
     private static final int PHASE_FAULTS = 10;
     private static final int VIOLATIONS_SHOWN = 5;
 
     /** An AOT cache for the nodes pays off from this many faults. */
-    private static final int CACHE_FAULTS_MIN = 50;
+    private static final int CACHE_FAULTS_MIN = 7;
 
     private final TestCluster cluster;
     private final Workload workload;
@@ -56,21 +63,22 @@ final class FaultRun implements AutoCloseable {
 
     /**
      * Runs in a {@link Sandbox}, until standard input ends at the latest. The arguments are the
-     * seed, the number of shards and the names of the faults.
+     * number of shards, and the faults of a {@link Schedule}.
      */
     public static void main(String[] arguments) throws IOException {
         Thread.ofPlatform().daemon().start(() -> NodeMain.haltAfterInput(_ -> {}));
-        long seed = Long.parseLong(arguments[0]);
-        List<Fault> faults = Stream.of(arguments).skip(2).map(Fault::valueOf).toList();
+        long seed = Effort.seed(1);
+        List<Fault> faults = Stream.of(arguments).skip(1).map(Fault::valueOf).toList();
+        var schedule = new Schedule(faults, seed);
         var sandbox = new Sandbox();
         try (var cluster = new TestCluster(sandbox::newHost)) {
             try {
-                cluster.startAsPeers(NODES, Integer.parseInt(arguments[1]));
+                cluster.startAsPeers(NODES, Integer.parseInt(arguments[0]));
                 try (var run = new FaultRun(cluster, sandbox, seed)) {
                     if (faults.size() >= CACHE_FAULTS_MIN) {
                         cluster.cacheStartup(cluster.nodes().getFirst(), run::warmUp);
                     }
-                    run.assertSurvives(faults);
+                    run.assertSurvives(schedule);
                 }
             } finally {
                 cluster.keepLogs("seed-" + seed + "-" + faults.getFirst());
@@ -78,18 +86,17 @@ final class FaultRun implements AutoCloseable {
         }
     }
 
-    void assertSurvives(List<Fault> faults) {
+    void assertSurvives(Iterator<Fault> faults) {
         try {
-            for (int first = 0; first < faults.size(); first += PHASE_FAULTS) {
-                int end = Math.min(first + PHASE_FAULTS, faults.size());
-                List<Violation> violations = runPhase(faults.subList(first, end));
+            while (faults.hasNext()) {
+                List<Violation> violations = runPhase(faults);
                 assertThat(violations.stream().limit(VIOLATIONS_SHOWN))
                         .as("the first of %s violations", violations.size())
                         .isEmpty();
                 assertThat(workload.surprises()).as("unexpected errors").isEmpty();
                 assertThat(cluster.assertEqualDigests()).isEqualTo(3 * stage.shards());
                 workload.assertLongLivedKeysExist();
-                System.out.println("checked " + end + " of " + faults.size() + " faults");
+                System.out.println("checked the history and the digests");
             }
             workload.assertFinishedPhasesUnchanged();
             assertThat(summary.late()).as("long outages despite a healthy majority").isEmpty();
@@ -103,11 +110,13 @@ final class FaultRun implements AutoCloseable {
         }
     }
 
-    /** Injects faults, and returns the violations in the clients' history. */
-    List<Violation> runPhase(List<Fault> faults) {
+    /** Injects the next few faults, and returns the violations in the clients' history. */
+    List<Violation> runPhase(Iterator<Fault> faults) {
         workload.start();
         stage.awaitProgress();
-        for (Fault fault : faults) {
+        for (int i = 0; i < PHASE_FAULTS && faults.hasNext(); i++) {
+            Fault fault = faults.next();
+            long start = System.nanoTime();
             stage.note("fault " + summary.begin(fault) + ": " + fault);
             fault.inject(stage);
             long healed = System.nanoTime();
@@ -118,6 +127,12 @@ final class FaultRun implements AutoCloseable {
                 HealthCheck.afterFault(stage);
             }
             cluster.awaitSettled();
+            System.out.printf(
+                    Locale.ROOT,
+                    "%s%s in %.1f s\n",
+                    SURVIVED,
+                    fault,
+                    (System.nanoTime() - start) / 1e9);
         }
         if (stage.isThorough()) {
             HealthCheck.awaitHealthy(stage);
@@ -135,7 +150,7 @@ final class FaultRun implements AutoCloseable {
 
     private void warmUp() {
         cluster.awaitSettled();
-        assertThat(runPhase(List.of())).isEmpty();
+        assertThat(runPhase(Collections.emptyIterator())).isEmpty();
     }
 
     /** Puts a node's threads into its log, and its status into the journal. */

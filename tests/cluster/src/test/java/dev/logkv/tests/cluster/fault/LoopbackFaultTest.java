@@ -1,5 +1,6 @@
 package dev.logkv.tests.cluster.fault;
 
+import dev.logkv.build.Effort;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
 class LoopbackFaultTest {
-    private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
+    private static final long SEED = Effort.seed(1);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -23,11 +24,12 @@ class LoopbackFaultTest {
         try (var run = new FaultRun(cluster, null, SEED)) {
             run.assertSurvives(
                     List.of(
-                            Fault.SPLIT,
-                            Fault.KILL_LEADER,
-                            Fault.PAUSE_LEADER,
-                            Fault.CLOCK_FORWARD,
-                            Fault.WIPE));
+                                    Fault.SPLIT,
+                                    Fault.KILL_LEADER,
+                                    Fault.PAUSE_LEADER,
+                                    Fault.CLOCK_FORWARD,
+                                    Fault.WIPE)
+                            .iterator());
         }
     }
 }

@@ -2,22 +2,22 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.SeededBug;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.history.Violation;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Shows on real processes that the workload and the checker find bugs. */
-@EnabledIfSystemProperty(named = "logkv.cluster.faults", matches = "\\d+")
+@InSuite("faults")
 class SeededClusterBugTest {
     /** Whether a fault exposes the bug depends on races. */
     private static final int ATTEMPTS = 300;
 
-    private static final long SEED = Long.getLong("logkv.cluster.seed", 1);
+    private static final long SEED = 1;
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -35,7 +35,7 @@ class SeededClusterBugTest {
     void checker_parentServesTheSlotsThatItGaveAway_findsALostWrite() {
         cluster.start(3, 1, node -> node.set("bug", SeededBug.PARENT_KEEPS_SLOTS));
         try (var run = new FaultRun(cluster, null, SEED)) {
-            assertThat(run.runPhase(List.of(Fault.SPLIT)))
+            assertThat(run.runPhase(List.of(Fault.SPLIT).iterator()))
                     .extracting(Violation::kind)
                     .contains(Violation.Kind.LOST);
         }
@@ -47,7 +47,8 @@ class SeededClusterBugTest {
         try (var run = new FaultRun(cluster, null, SEED)) {
             int faults = 0;
             for (; faults < ATTEMPTS && !found.containsKey(expected); faults++) {
-                run.runPhase(List.of(Fault.PAUSE_LEADER)).forEach(v -> found.put(v.kind(), v));
+                run.runPhase(List.of(Fault.PAUSE_LEADER).iterator())
+                        .forEach(v -> found.put(v.kind(), v));
             }
             assertThat(found).containsKey(expected);
             System.out.println(

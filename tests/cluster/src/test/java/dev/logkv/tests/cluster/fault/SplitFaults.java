@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.Collections;
@@ -12,6 +13,9 @@ final class SplitFaults {
     /** With more, the nodes restart too slowly on few cores. */
     static final int SHARDS_MAX = 8;
 
+    /** Successive splits take their interruptions in turn, and the seed says which is first. */
+    private static final long VARIANT = Effort.seed(0);
+
     private SplitFaults() {}
 
     static void interrupted(Stage stage) {
@@ -21,7 +25,7 @@ final class SplitFaults {
                     TestNode node = stage.victim();
                     begin(stage);
                     MembershipFaults.awaitAnyStep(stage);
-                    switch (stage.isThorough() ? stage.shards() % 5 : -1) {
+                    switch (stage.isThorough() ? (int) ((VARIANT + stage.shards()) % 5) : -1) {
                         case 0 -> ProcessFaults.pause(stage, List.of(node));
                         case 1 -> NetworkFaults.isolate(stage, node);
                         case 2 -> DiskFaults.wipe(stage, node);
@@ -39,7 +43,8 @@ final class SplitFaults {
                 () -> {
                     List<TestNode> nodes = stage.cluster().runningNodes();
                     Collections.shuffle(nodes, stage.random());
-                    int step = skippedSteps + nodes.size() * (stage.shards() - 1);
+                    int turn = (int) ((VARIANT + stage.shards() - 1) % (SHARDS_MAX - 1));
+                    int step = skippedSteps + nodes.size() * turn;
                     for (TestNode node : nodes) {
                         stage.note("kill " + node + " at step " + ++step);
                         stage.sandbox().crashAt(node, step);

@@ -7,19 +7,18 @@ import java.util.function.Supplier;
 
 /** Waits for state that other processes change, by polling. */
 public final class Await {
-    private static final String PROPERTY = "logkv.cluster.timeoutSeconds";
 
     /** Far longer than any election or catch-up should take, also on a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong(PROPERTY, 60));
+    private static volatile Duration timeout = Duration.ofSeconds(60);
 
     private static final Duration INTERVAL = Duration.ofMillis(25);
     private static final Duration BACKOFF_MAX = Duration.ofMillis(300);
 
     private Await() {}
 
-    /** Returns the option that gives a child JVM the same timeout. */
-    public static String timeoutOption() {
-        return "-D" + PROPERTY + "=" + TIMEOUT.toSeconds();
+    /** Sets the timeout of all later waits in this JVM, for a suite that copies gigabytes. */
+    public static void setTimeout(Duration longer) {
+        timeout = longer;
     }
 
     /** Repeats assertions until they hold; see {@link #value}. */
@@ -37,7 +36,7 @@ public final class Await {
      * @throws AssertionError after the timeout, with the last failure as its cause
      */
     public static <T> T value(Supplier<T> attempt) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             long start = System.nanoTime();
             try {
@@ -45,7 +44,7 @@ public final class Await {
             } catch (AssertionError | UncheckedIOException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new AssertionError(
-                            "after " + TIMEOUT.toSeconds() + " s: " + e.getMessage(), e);
+                            "after " + timeout.toSeconds() + " s: " + e.getMessage(), e);
                 }
             }
             idle(INTERVAL.toNanos(), start);

@@ -2,18 +2,20 @@ package dev.logkv.tests.cluster.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.DiskUse;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@EnabledIfSystemProperty(named = "logkv.cache", matches = "true", disabledReason = "suite cache")
+@InSuite("cache")
 class ClusterCacheTest {
-    private static final long BOUND = Math.max(256, Long.getLong("logkv.cache.mebibytes", 0)) << 20;
-    private static final int TIMES = Integer.getInteger("logkv.cache.times", 10);
+    private static final long BOUND = 256 << 20;
+    private static final int TIMES = Effort.of(2, 10);
     private static final String VALUE = "v".repeat(200_000);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
@@ -43,7 +45,8 @@ class ClusterCacheTest {
     }
 
     private void write(String prefix) {
-        for (long i = 0; i < TIMES * BOUND / 2 / VALUE.length(); i++) {
+        Budget budget = Budget.startShare(TIMES * BOUND / 2 / VALUE.length(), 2);
+        for (long i = 0; budget.allows(i); i++) {
             assertThat(cluster.client().run("SET " + prefix + i + " " + VALUE)).endsWith("OK");
         }
     }

@@ -24,7 +24,7 @@ final class FullLoad implements AutoCloseable {
     /** Such values stay in tables, so compactions keep replacing the files that a copy has. */
     static final int VALUE_BYTES = 900;
 
-    private static final int CLIENTS = Integer.getInteger("logkv.copy.clients", 16);
+    private static final int CLIENTS = 16;
     private static final int FILL_BATCH = 1_000;
 
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();

@@ -2,6 +2,8 @@ package dev.logkv.tests.cluster.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.Directories;
 import dev.logkv.tests.cluster.harness.TestCluster;
@@ -11,27 +13,27 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An earlier release's store becomes five nodes with eight shards, under a {@link ClientLoad}. */
-@EnabledIfSystemProperty(named = "logkv.growth", matches = "true", disabledReason = "suite growth")
+@InSuite("growth")
 class GrowingClusterTest {
-    private static final int MEGABYTES = Integer.getInteger("logkv.growth.megabytes", 2_000);
+    private static final int MEGABYTES = Effort.of(40, 2_000);
     private static final int KEYS = Math.toIntExact(MEGABYTES * 1_000_000L / FullLoad.VALUE_BYTES);
     private static final int SHARDS = 8;
 
-    private final Release release =
-            new Release(System.getProperty("logkv.upgrade.from", "b4c48763"));
+    private final Release release = new Release();
 
     @RegisterExtension final TestCluster cluster = new TestCluster(release::newHost);
 
     @Test
     void store_growsToFiveNodesAndEightShards_losesNothingAndReturnsTheSpace() throws IOException {
+        Await.setTimeout(Duration.ofSeconds(Effort.of(120, 600)));
         TestNode founder = release.startWith(newNode().standalone(), "");
         FullLoad.fill(founder, KEYS);
         founder.terminate();

@@ -1,10 +1,15 @@
 package dev.logkv.tests.cluster.scenario;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.logkv.build.Releases;
 import dev.logkv.tests.cluster.harness.Directories;
 import dev.logkv.tests.cluster.harness.Host;
+import dev.logkv.tests.cluster.harness.NodeMain;
 import dev.logkv.tests.cluster.harness.Programs;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +31,12 @@ final class Release {
 
     private final Path launcher;
 
-    /** Builds a release, given as the absolute path of a checkout, or as a commit. */
-    Release(String source) {
+    /**
+     * Builds the last release, or what {@code -Dlogkv.upgrade.from} names: a commit, or the
+     * absolute path of a checkout. Later runs reuse the build.
+     */
+    Release() {
+        String source = System.getProperty("logkv.upgrade.from", Releases.last());
         Path checkout = Path.of("target", "releases").resolve(source).toAbsolutePath();
         launcher = checkout.resolve("logkv");
         if (!Path.of(source).isAbsolute() && !Files.exists(launcher)) {
@@ -71,6 +80,16 @@ final class Release {
             return node.restart();
         } finally {
             Files.delete(file);
+        }
+    }
+
+    /** Returns whether a node's process runs the current build rather than the release. */
+    static boolean isUpgraded(TestNode node) {
+        try {
+            return Files.readString(Path.of("/proc/" + node.pid() + "/cmdline"), ISO_8859_1)
+                    .contains(NodeMain.class.getName());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

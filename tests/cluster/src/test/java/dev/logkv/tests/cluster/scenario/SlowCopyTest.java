@@ -3,6 +3,8 @@ package dev.logkv.tests.cluster.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Connection;
@@ -16,14 +18,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A third node joins over a {@link SlowLink}, while the other two serve a {@link FullLoad}. */
-@EnabledIfSystemProperty(named = "logkv.copy", matches = "true", disabledReason = "suite copy")
+@InSuite("copy")
 class SlowCopyTest {
-    private static final int MEGABYTES = Integer.getInteger("logkv.copy.megabytes", 2_000);
-    private static final int MEGABITS = Integer.getInteger("logkv.copy.megabits", 100);
-    private static final long MEMORY_BYTES = Long.getLong("logkv.copy.memory", 256) << 20;
+    private static final int MEGABYTES = Effort.of(100, 2_000);
+    private static final int MEGABITS = 100;
+    private static final long MEMORY_BYTES = 256 << 20;
 
     /** Leaves time for obsolete data, and for the writes that share the link. */
     private static final long SECONDS_MAX = 60 + 4L * MEGABYTES * Byte.SIZE / MEGABITS;
@@ -32,15 +33,13 @@ class SlowCopyTest {
 
     @Test
     void join_overASlowLinkUnderFullLoad_catchesUp() throws IOException {
-        var options =
-                new ArrayList<>(List.of("-XX:-UsePerfData", "-Dlogkv.cluster.timeoutSeconds=300"));
-        System.getProperties().stringPropertyNames().stream()
-                .filter(name -> name.startsWith("logkv.copy."))
-                .forEach(name -> options.add("-D" + name + "=" + System.getProperty(name)));
+
         var command = new ArrayList<>(SlowLink.UNSHARE);
         command.addAll(
                 ChildJvm.command(
-                        System.getProperty("java.class.path"), SlowCopyTest.class, options));
+                        System.getProperty("java.class.path"),
+                        SlowCopyTest.class,
+                        List.of("-XX:-UsePerfData")));
 
         Process run = new ProcessBuilder(command).redirectErrorStream(true).start();
         run.getInputStream().transferTo(System.out);
@@ -51,6 +50,7 @@ class SlowCopyTest {
     /** Runs in namespaces of its own, until standard input ends at the latest. */
     public static void main(String[] arguments) {
         Thread.ofPlatform().daemon().start(() -> NodeMain.haltAfterInput(_ -> {}));
+        Await.setTimeout(Duration.ofMinutes(5));
         try (var cluster = new TestCluster(new SlowLink(MEGABITS, 2)::newHost)) {
             try {
                 run(cluster);

@@ -3,6 +3,9 @@ package dev.logkv.tests.cluster.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.TestCluster;
@@ -17,20 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Upgrades a cluster that an earlier release has founded, node by node and under load. */
-@EnabledIfSystemProperty(
-        named = "logkv.upgrade",
-        matches = "true",
-        disabledReason = "suite upgrade")
+@InSuite("upgrade")
 class UpgradeTest {
     /** The rounds of acknowledged writes that each combination of releases must serve. */
     private static final int ROUNDS = 20;
 
-    private final Release release =
-            new Release(System.getProperty("logkv.upgrade.from", "b4c48763"));
+    private final Release release = new Release();
 
     @RegisterExtension final TestCluster cluster = new TestCluster(release::newHost);
 
@@ -46,7 +44,12 @@ class UpgradeTest {
 
     @Test
     void oneShard_upgradedAndTakenBack_keepsEveryWrite() throws IOException {
+        Budget budget = Budget.start(1);
         List<TestNode> nodes = found(1);
+        boolean releaseHasDatabases = !lacksDatabases(nodes.get(0));
+        if (releaseHasDatabases) {
+            assertThat(inDatabase1("SET old v")).isEqualTo("+OK");
+        }
         upgrade(nodes.get(0));
         failOverTo(true);
         failOverTo(false);
@@ -57,25 +60,30 @@ class UpgradeTest {
         upgrade(nodes.get(1));
         failOverTo(false);
         failOverTo(true);
-        assertThat(cluster.leader(0).run("SELECT 1")).contains("not allowed");
+        assertDatabase1(releaseHasDatabases, "old");
         upgrade(nodes.get(2));
         Await.until(() -> assertThat(inDatabase1("SET k v")).isEqualTo("+OK"));
         restartWithPeers();
         check("all nodes upgraded");
 
-        TestNode late = cluster.newNode();
-        assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
-                .hasMessageContaining("admits no node of an earlier release");
-        cluster.discard(late);
-        for (TestNode node : nodes) {
-            downgrade(node);
+        if (!releaseHasDatabases) {
+            TestNode late = cluster.newNode();
+            assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
+                    .hasMessageContaining("admits no node of an earlier release");
+            cluster.discard(late);
         }
-        assertThat(cluster.leader(0).run("SELECT 1")).contains("not allowed");
-        check("all nodes taken back");
 
-        nodes.forEach(this::upgrade);
-        assertThat(inDatabase1("GET k")).isEqualTo("v");
-        check("all nodes upgraded again");
+        for (int round = 0; budget.allows(round); round++) {
+            for (TestNode node : nodes) {
+                downgrade(node);
+            }
+            assertDatabase1(releaseHasDatabases, "k");
+            check("all nodes taken back");
+
+            nodes.forEach(this::upgrade);
+            assertDatabase1(true, "k");
+            check("all nodes upgraded again");
+        }
     }
 
     @Test
@@ -109,8 +117,8 @@ class UpgradeTest {
         release.start(cluster.newNode(), "--join " + address(founder));
         release.start(cluster.newNode(), "--join " + address(founder));
         cluster.awaitSettled();
-        assertThat(cluster.nodes()).noneMatch(UpgradeTest::isUpgraded);
-        workload = new Workload(cluster, 1);
+        assertThat(cluster.nodes()).noneMatch(Release::isUpgraded);
+        workload = new Workload(cluster, Effort.seed(1));
         workload.start();
         awaitService();
         return cluster.nodes();
@@ -138,7 +146,7 @@ class UpgradeTest {
 
     /** Kills and restarts leaders until one of the wanted release has won and served. */
     private void failOverTo(boolean upgraded) throws IOException {
-        for (int kills = 0; isUpgraded(cluster.leader(0)) != upgraded; kills++) {
+        for (int kills = 0; Release.isUpgraded(cluster.leader(0)) != upgraded; kills++) {
             assertThat(kills).as("elections that the other release has won").isLessThan(20);
             TestNode leader = cluster.leader(0);
             leader.kill();
@@ -157,7 +165,7 @@ class UpgradeTest {
                         assertThat(
                                         IntStream.range(0, shards)
                                                 .mapToObj(cluster::leader)
-                                                .map(UpgradeTest::isUpgraded))
+                                                .map(Release::isUpgraded))
                                 .contains(true, false));
         awaitService();
     }
@@ -166,7 +174,7 @@ class UpgradeTest {
     private void awaitService() {
         cluster.awaitSettled();
         for (TestNode node : cluster.nodes()) {
-            if (isUpgraded(node)) {
+            if (!lacksDatabases(node)) {
                 Await.until(
                         () -> assertThat(node.status().text()).contains("health=healthy ready=1"));
             }
@@ -196,6 +204,14 @@ class UpgradeTest {
         workload.start();
     }
 
+    private void assertDatabase1(boolean isServed, String key) {
+        if (isServed) {
+            assertThat(inDatabase1("GET " + key)).isEqualTo("v");
+        } else {
+            assertThat(cluster.leader(0).run("SELECT 1")).contains("not allowed");
+        }
+    }
+
     private String inDatabase1(String command) {
         try (Connection connection = cluster.leader(0).connect()) {
             assertThat(connection.run("SELECT 1")).isEqualTo("+OK");
@@ -203,8 +219,9 @@ class UpgradeTest {
         }
     }
 
-    private static boolean isUpgraded(TestNode node) {
-        return node.status().cluster().fields().containsKey("ready");
+    /** Returns whether a node runs 0.2.0, which has neither databases nor a readiness flag. */
+    private static boolean lacksDatabases(TestNode node) {
+        return !node.status().cluster().fields().containsKey("ready");
     }
 
     private static String address(TestNode node) {
