@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that this build reads the compressed stores that earlier releases wrote. */
 @Tag("slow")
+@Tag("core")
 class Lz4GoldenStoreTest {
 
     @TempDir Path root;

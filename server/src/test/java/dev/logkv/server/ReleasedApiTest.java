@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.ReleasedApi;
 import org.junit.jupiter.api.Test;
 
-/** Programs written against the exported packages of release b4c48763 work with this build. */
+/** Programs written against the exported packages of any release work with this build. */
 class ReleasedApiTest {
 
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
+        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.GoldenArchive;
+import dev.logkv.build.Releases;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Commands;
 import dev.logkv.cli.command.DiskStores;
@@ -27,11 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replication with {@code changes} piped into {@code apply}. */
 @Tag("text")
 @Tag("slow")
+@Tag("core")
 class ChangesApplyTest {
 
     private static final String BATCHES =
@@ -74,10 +77,16 @@ class ChangesApplyTest {
         assertThat(Cli.run("buckets", copy).out()).doesNotContain("old").contains("b/ü");
     }
 
-    @Test
-    void copyAndStreamOfRelease00719bb2_resumeAndApply() throws IOException {
+    static List<String> archives() throws IOException {
+        return Releases.goldenFiles("copy");
+    }
+
+    /** {@code tests/make-golden.sh} has the commands that wrote the archives. */
+    @ParameterizedTest
+    @MethodSource("archives")
+    void copyAndStreamOfARelease_resumeAndApply(String archive) throws IOException {
         Path released = temp.resolve("released");
-        GoldenArchive.unpack("copy-00719bb2.zip", released);
+        GoldenArchive.unpack(archive, released);
         store = released.resolve("store");
         assertThat(Cli.run("apply", copy, released.resolve("changes.jsonl")).exitCode()).isZero();
         assertCopied();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.Reply;
 import dev.logkv.server.Session;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +19,10 @@ final class GoldenKeys {
 
     private static final String LONG = "n".repeat(600);
     private static final String PAGES = "0123456789".repeat(2000);
+
+    /** Longer than a Raft entry. */
+    private static final String FRAGMENTS = PAGES.repeat(250);
+
     private static final int LARGE = 300;
     private static final List<String> SMALL_MEMBERS = List.of("b", "a");
     private static final List<String> LARGE_MEMBERS =
@@ -92,6 +97,40 @@ final class GoldenKeys {
             expect(List.of(expires ? DEADLINE : "-1"), "PEXPIRETIME", key(name));
         }
         return names.stream().map(this::key).toList();
+    }
+
+    /** Writes what needs server layout 2 or cluster format 2, and the types that came with them. */
+    void writeLayout2() {
+        for (List<String> members : List.of(SMALL_MEMBERS, LARGE_MEMBERS)) {
+            String hash = key("fields-" + members.size());
+            members.forEach(member -> run(session, "HSET", hash, member, 1));
+            run(session, "HPEXPIREAT", hash, DEADLINE, "FIELDS", 1, members.getFirst());
+        }
+        run(session, "PFADD", key("visitors"), "a", "b", "c");
+        run(session, "GEOADD", key("places"), 13.361389, 38.115556, "Palermo");
+        run(session, "SET", key("fragments"), FRAGMENTS);
+    }
+
+    /** Asserts what {@link #writeLayout2} wrote, and returns the names of its keys. */
+    List<String> checkLayout2() {
+        var names = new ArrayList<>(List.of(key("visitors"), key("places"), key("fragments")));
+        for (List<String> members : List.of(SMALL_MEMBERS, LARGE_MEMBERS)) {
+            String hash = key("fields-" + members.size());
+            assertThat(run(session, "HKEYS", hash)).containsExactlyInAnyOrderElementsOf(members);
+            expect(
+                    List.of(DEADLINE, "-1"),
+                    "HPEXPIRETIME",
+                    hash,
+                    "FIELDS",
+                    2,
+                    members.getFirst(),
+                    members.getLast());
+            names.add(hash);
+        }
+        expect(List.of("3"), "PFCOUNT", key("visitors"));
+        expect(List.of("sqc8b49rny0"), "GEOHASH", key("places"), "Palermo");
+        assertThat(run(session, "GET", key("fragments")).equals(List.of(FRAGMENTS))).isTrue();
+        return names;
     }
 
     private void writeCollections(String form, List<String> members) {

@@ -3,6 +3,7 @@ package dev.logkv.cluster.node;
 import dev.logkv.Compression;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.server.LogKVServer;
+import dev.logkv.server.Reply;
 import dev.logkv.server.ReplyException;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.Session;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes the archives of {@link ReleasedServerTest}. It uses only the public API, so that it runs
@@ -46,21 +49,24 @@ final class GoldenServerMaker {
                 ServerOptions.builder().port(0).compression(Compression.LZ4).build();
         try (LogKVServer server = LogKVServer.start(directory, options);
                 Session session = server.session()) {
-            new GoldenKeys(session, 1).write();
+            write(session, 1);
             server.store().compact();
-            new GoldenKeys(session, 2).write();
+            write(session, 2);
             session.execute("SELECT", "3");
-            new GoldenKeys(session, 3).write();
+            write(session, 3);
             session.execute("SWAPDB", "3", "7");
         }
         return directory;
     }
 
-    /** The second generation is only in the Raft logs, as after a power loss. */
+    /**
+     * The second shard comes from a split. The second generation is only in the Raft logs, as after
+     * a power loss.
+     */
     private static Path node() throws IOException {
         Path directory = Files.createTempDirectory("golden");
         Path earlier = Files.createTempDirectory("golden");
-        writeNode(directory, ServerOptions.builder().port(PORT).clusterInit(SHARDS), 1);
+        writeNode(directory, ServerOptions.builder().port(PORT).clusterInit(1).zone("golden"), 1);
         for (int shard = 0; shard < SHARDS; shard++) {
             Path store = directory.resolve("shards/" + shard + "/store");
             Path copy = Files.createDirectory(earlier.resolve("" + shard));
@@ -82,8 +88,45 @@ final class GoldenServerMaker {
     private static void writeNode(Path directory, ServerOptions.Builder options, int generation) {
         try (LogKVServer node = LogKVServer.start(directory, options.build());
                 Session session = awaitLeadership(node)) {
-            new GoldenKeys(session, generation).write();
+            if (generation == 1) {
+                awaitFormat2(session);
+            }
+            write(session, generation);
+            if (generation == 1) {
+                split(session);
+            }
         }
+    }
+
+    private static void write(Session session, int generation) {
+        var keys = new GoldenKeys(session, generation);
+        keys.write();
+        keys.writeLayout2();
+    }
+
+    /** A new cluster refuses field expiry until its leader has recorded the format. */
+    private static void awaitFormat2(Session session) {
+        await(() -> session.execute("HPEXPIREAT", "absent", "1", "FIELDS", "1", "field") != null);
+    }
+
+    private static void split(Session session) {
+        await(() -> session.execute("CLUSTER", "SPLIT", "" + SHARDS) instanceof Reply.Nil);
+    }
+
+    /** Repeats a request for up to a minute, while it is refused or returns false. */
+    private static void await(BooleanSupplier request) {
+        ReplyException refusal = null;
+        for (int attempt = 0; attempt < 600; attempt++) {
+            try {
+                if (request.getAsBoolean()) {
+                    return;
+                }
+            } catch (ReplyException e) {
+                refusal = e;
+            }
+            LockSupport.parkNanos(100_000_000);
+        }
+        throw new IllegalStateException("the node is not ready after a minute", refusal);
     }
 
     private static boolean serves(Session session, String key) {

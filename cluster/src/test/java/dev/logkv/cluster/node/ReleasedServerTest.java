@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.build.GoldenArchive;
+import dev.logkv.build.Releases;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -17,18 +18,30 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that this build serves the directories that a standalone server and a node of release
- * b4c48763 left. {@link GoldenServerMaker} wrote them, with that release's jars.
+ * Tests that this build serves the directories that a standalone server and a node of each release
+ * left. {@link GoldenServerMaker} wrote them, with that release's jars.
  */
 @Tag("slow")
+@Tag("core")
+@ParameterizedClass
+@MethodSource("serverArchives")
 class ReleasedServerTest {
+    @Parameter String serverArchive;
+
     @TempDir Path directory;
+
+    static List<String> serverArchives() throws IOException {
+        return Releases.goldenFiles("server");
+    }
 
     @Test
     void standalone_hasEveryValue_alsoAfterACompaction() throws IOException {
-        GoldenArchive.unpack("server-b4c48763.zip", directory);
+        GoldenArchive.unpack(serverArchive, directory);
         assertThat(LogKV.compressionOf(directory)).isEqualTo(Compression.LZ4);
 
         try (var server = LogKVServer.start(directory, ServerOptions.builder().port(0).build())) {
@@ -40,7 +53,7 @@ class ReleasedServerTest {
 
     @Test
     void node_appliesItsRaftLogs_hasEveryValue_andAcceptsWrites() throws IOException {
-        GoldenArchive.unpack("node-b4c48763.zip", directory);
+        GoldenArchive.unpack(nodeArchive(), directory);
         moveToFreePorts();
 
         try (var node = LogKVServer.start(directory, ServerOptions.defaults());
@@ -52,7 +65,7 @@ class ReleasedServerTest {
 
     @Test
     void node_hasItsSecondGenerationOnlyInItsRaftLogs() throws IOException {
-        GoldenArchive.unpack("node-b4c48763.zip", directory);
+        GoldenArchive.unpack(nodeArchive(), directory);
         var buckets = new ArrayList<String>();
         for (int shard = 0; shard < GoldenServerMaker.SHARDS; shard++) {
             try (LogKV store = LogKV.open(directory.resolve("shards/" + shard + "/store"))) {
@@ -62,7 +75,7 @@ class ReleasedServerTest {
         assertThat(buckets).contains("bucket.1").doesNotContain("bucket.2");
     }
 
-    private static void assertDatabases(LogKVServer server) {
+    private void assertDatabases(LogKVServer server) {
         try (Session session = server.session()) {
             assertHolds(session, 1, 2);
             session.execute("SELECT", "3");
@@ -72,15 +85,22 @@ class ReleasedServerTest {
         }
     }
 
-    private static void assertHolds(Session session, int... generations) {
+    private void assertHolds(Session session, int... generations) {
         var keys = new ArrayList<>(List.of("generations"));
         for (int generation : generations) {
             keys.addAll(new GoldenKeys(session, generation).check());
+            if (!serverArchive.equals("server-b4c48763.zip")) {
+                keys.addAll(new GoldenKeys(session, generation).checkLayout2());
+            }
         }
         assertThat(GoldenKeys.run(session, "KEYS", "*")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(GoldenKeys.run(session, "DBSIZE")).containsExactly("" + keys.size());
         assertThat(GoldenKeys.run(session, "GET", "generations"))
                 .containsExactly("" + generations.length);
+    }
+
+    private String nodeArchive() {
+        return serverArchive.replace("server-", "node-");
     }
 
     /** The recorded ports may be in use here. */

@@ -6,6 +6,7 @@ import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.build.ReleasedApi;
+import dev.logkv.build.Releases;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;
@@ -24,10 +25,12 @@ import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs and caches of release 00719bb2 work with this build. {@link #main} wrote the caches:
- * never change what it writes.
+ * Programs and caches of every release work with this build. {@link #main} wrote the caches: never
+ * change what it writes.
  */
 class ReleasedTest {
 
@@ -59,13 +62,18 @@ class ReleasedTest {
 
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSince("00719bb2")).isEmpty();
-        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
+        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 
-    @Test
-    void caches_keepTheirEntriesAndExpiry(@TempDir Path directory) throws IOException {
-        GoldenArchive.unpack("caches-00719bb2.zip", directory);
+    static List<String> archives() throws IOException {
+        return Releases.goldenFiles("caches");
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
+    void caches_keepTheirEntriesAndExpiry(String archive, @TempDir Path directory)
+            throws IOException {
+        GoldenArchive.unpack(archive, directory);
         try (LogKVCachingProvider provider = new LogKVCachingProvider()) {
             CacheManager manager = provider.getCacheManager(directory.toUri(), null);
             Cache<Object, Object> serialized =

@@ -10,7 +10,6 @@ class ReleasedTest {
 
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSince("00719bb2")).isEmpty();
-        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
+        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 }

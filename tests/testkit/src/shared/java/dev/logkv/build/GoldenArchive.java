@@ -15,6 +15,11 @@ public final class GoldenArchive {
 
     private GoldenArchive() {}
 
+    /** Packs the directory of the first argument into the archive of the second. */
+    public static void main(String[] args) throws IOException {
+        pack(Path.of(args[0]), Path.of(args[1]));
+    }
+
     /** Unpacks {@code golden/NAME} of the module under test into a directory. */
     public static void unpack(String name, Path directory) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(DIRECTORY.resolve(name))) {

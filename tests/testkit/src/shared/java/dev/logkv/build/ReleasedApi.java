@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -43,12 +44,15 @@ public final class ReleasedApi {
         }
     }
 
-    /** Returns the incompatible changes of the module under test since a release. */
-    public static List<String> breaksSince(String release)
+    /** Returns the incompatible changes of the module under test since each of its releases. */
+    public static List<String> breaksSinceReleases()
             throws IOException, ReflectiveOperationException {
-        return breaks(
-                Files.readAllLines(
-                        Path.of("src/test/resources/golden", "api-" + release + ".txt")));
+        List<String> all = new ArrayList<>();
+        for (String file : Releases.goldenFiles("api")) {
+            breaks(Files.readAllLines(GoldenArchive.DIRECTORY.resolve(file)))
+                    .forEach(change -> all.add(file + ": " + change));
+        }
+        return all;
     }
 
     /** Returns the incompatible changes from the given signatures to the classes of this build. */

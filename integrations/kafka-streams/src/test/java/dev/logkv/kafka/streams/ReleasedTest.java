@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.LogKV;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.build.ReleasedApi;
+import dev.logkv.build.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.errors.ProcessorStateException;
 import org.apache.kafka.streams.kstream.Windowed;
@@ -30,9 +32,11 @@ import org.apache.kafka.streams.state.VersionedBytesStore;
 import org.apache.kafka.streams.state.WindowStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs and state directories of release 00719bb2 work with this build. {@link #main} wrote the
+ * Programs and state directories of every release work with this build. {@link #main} wrote the
  * directories: never change what it writes.
  */
 class ReleasedTest {
@@ -83,8 +87,7 @@ class ReleasedTest {
 
     @Test
     void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSince("00719bb2")).isEmpty();
-        assertThat(ReleasedApi.breaksSince("b4c48763")).isEmpty();
+        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 
     @Test
@@ -94,9 +97,16 @@ class ReleasedTest {
         assertComplete(instance); // migrated
     }
 
-    @Test
-    void version2_keepsEntriesOffsetsAndPositions(@TempDir Path instance) throws IOException {
-        GoldenArchive.unpack("state-v2.zip", instance);
+    static Stream<String> archivesOfVersion2() throws IOException {
+        return Stream.concat(Stream.of("state-v2.zip"), Releases.goldenFiles("state").stream())
+                .filter(archive -> !archive.equals("state-00719bb2.zip"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("archivesOfVersion2")
+    void version2_keepsEntriesOffsetsAndPositions(String archive, @TempDir Path instance)
+            throws IOException {
+        GoldenArchive.unpack(archive, instance);
         try (Task task = new Task(instance)) {
             task.fixture.process(41);
             assertThat(task.keyValues.getFirst().delete(LONG_KEY)).isEqualTo(value("long"));

@@ -12,7 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** An object store in memory, whose clients suffer the faults of a network. Not thread-safe. */
+/**
+ * An object store in memory, whose clients suffer the faults of a network. Threads may share one
+ * client, but nothing else.
+ */
 public final class MemoryBucket {
     /** What happens to a request. */
     public enum Fault {
@@ -106,7 +109,7 @@ public final class MemoryBucket {
                 send("DELETE", () -> objects.keySet().removeAll(Set.copyOf(names)));
             }
 
-            private <T> T send(String kind, Supplier<T> request) throws IOException {
+            private synchronized <T> T send(String kind, Supplier<T> request) throws IOException {
                 Fault fault = faults.get();
                 requests.merge(kind, 1, Integer::sum);
                 switch (fault) {

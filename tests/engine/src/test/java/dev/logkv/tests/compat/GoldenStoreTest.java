@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * check itself detects differences.
  */
 @Tag("slow")
+@Tag("core")
 class GoldenStoreTest {
 
     @TempDir Path root;

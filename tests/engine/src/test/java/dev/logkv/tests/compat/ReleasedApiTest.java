@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.ReleasedApi;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the public API with that of each release. Programs written against a release must still
@@ -15,10 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReleasedApiTest {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"e04c49c", "00719bb2", "b4c48763"})
-    void api_sinceARelease_hasNoIncompatibleChange(String release) throws Exception {
-        assertThat(ReleasedApi.breaksSince(release)).isEmpty();
+    @Test
+    void api_sinceARelease_hasNoIncompatibleChange() throws Exception {
+        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 
     @Test

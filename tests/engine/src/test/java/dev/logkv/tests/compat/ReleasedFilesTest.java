@@ -12,6 +12,7 @@ import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.GoldenArchive;
+import dev.logkv.build.Releases;
 import dev.logkv.testkit.GoldenKind;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -36,15 +37,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that this build can use a backup repository, a checkpoint, holds, a retained bulk load and
  * encoded values that a release wrote. {@link #main} generated them; never change what it writes.
  */
 @Tag("slow")
+@Tag("core")
 @ParameterizedClass
-@ValueSource(strings = {"00719bb2", "b4c48763"})
+@MethodSource("archives")
 class ReleasedFilesTest {
 
     /** Keys that each phase adds. Phase 2 is a bulk load. */
@@ -79,7 +81,7 @@ class ReleasedFilesTest {
     private static final Value VALUE =
             new Value(KEY, new BigDecimal("12.50"), Optional.empty(), List.of(1L, -1L));
 
-    @Parameter private String release;
+    @Parameter private String archive;
 
     @TempDir private Path root;
 
@@ -110,9 +112,13 @@ class ReleasedFilesTest {
         GoldenArchive.pack(root, Path.of(args[0]));
     }
 
+    static List<String> archives() throws IOException {
+        return Releases.goldenFiles("files");
+    }
+
     @BeforeEach
     void unpack() throws IOException {
-        GoldenArchive.unpack("files-" + release + ".zip", root);
+        GoldenArchive.unpack(archive, root);
     }
 
     @Test
