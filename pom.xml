@@ -62,7 +62,7 @@
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-        <!-- Each module's build directory. ./dev and ./logkv use others, because they do not lint. -->
+        <!-- Each module's build directory. ./dev, ./logkv and -Plint use others. -->
         <logkv.output>target</logkv.output>
 
         <jspecify.version>1.0.1</jspecify.version>
@@ -111,7 +111,7 @@
         <!-- Either property skips both compiling and running the tests. -->
         <maven.test.skip>false</maven.test.skip>
         <skipTests>${maven.test.skip}</skipTests>
-        <!-- The JUnit tags of the tests that also run in other locales. Empty for all tests. -->
+        <!-- The JUnit tags of the tests that also run in other locales. -->
         <locales.groups>text</locales.groups>
         <!-- Modules with such tests set this to false, which a test enforces. -->
         <locales.skip>true</locales.skip>
@@ -121,6 +121,16 @@
         <excluded.groups>${locales.only}</excluded.groups>
         <!-- The JUnit tags that every run omits; it cannot be empty. Profiles and ./dev check set it. -->
         <omitted.groups>no-such-tag</omitted.groups>
+        <!-- The JUnit tags that every run requires. -->
+        <included.groups>any() | none()</included.groups>
+        <!-- The tests that CI runs after verify. -->
+        <rest.groups>slow &amp; !core</rest.groups>
+        <!-- Verifying javac's output and publishing counters only slow a JVM's start. -->
+        <test.jvm.start>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-UsePerfData</test.jvm.start>
+        <!-- Whether SlowTestReporter names the classes that have outgrown their tags. -->
+        <test.timed>false</test.timed>
+        <!-- Where the reports go, below the build directory. -->
+        <test.reports>surefire-reports</test.reports>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
         <!-- Short tests end before the optimizing compiler pays off. Empty for both compilers. -->
@@ -403,15 +413,6 @@
                         </googleJavaFormat>
                     </java>
                 </configuration>
-                <executions>
-                    <execution>
-                        <id>check-format</id>
-                        <phase>validate</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                    </execution>
-                </executions>
             </plugin>
 
             <plugin>
@@ -488,17 +489,20 @@
                 <configuration>
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>
-                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args}</argLine>
+                    <argLine>-ea -Xmx1g ${test.jvm.start} ${test.jit} ${test.jvm.args}</argLine>
+                    <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
                     <trimStackTrace>false</trimStackTrace>
                     <systemPropertyVariables>
                         <!-- The directory of this pom, for tests that read the sources. -->
                         <logkv.root>${maven.multiModuleProjectDirectory}</logkv.root>
+                        <logkv.test.timed>${test.timed}</logkv.test.timed>
                     </systemPropertyVariables>
                 </configuration>
                 <executions>
                     <execution>
                         <id>default-test</id>
                         <configuration>
+                            <groups>${included.groups}</groups>
                             <excludedGroups>${excluded.groups},${omitted.groups}</excludedGroups>
                         </configuration>
                     </execution>
@@ -511,11 +515,11 @@
                         </goals>
                         <configuration>
                             <skip>${locales.skip}</skip>
-                            <groups>${locales.groups}</groups>
+                            <groups>(${locales.groups}) &amp; (${included.groups})</groups>
                             <excludedGroups>${omitted.groups}</excludedGroups>
                             <failIfNoTests>false</failIfNoTests>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
+                            <argLine>-ea -Xmx1g ${test.jvm.start} ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
                                 <LC_ALL>C</LC_ALL>
                             </environmentVariables>
@@ -527,16 +531,28 @@
     </build>
 
     <profiles>
-        <!-- javac's warnings, Error Prone and NullAway. -->
+        <!-- The format check, javac's warnings, Error Prone and NullAway. They see only what is
+             compiled, so this build has its own directory. -->
         <profile>
             <id>lint</id>
-            <activation>
-                <property>
-                    <name>!lint.skip</name>
-                </property>
-            </activation>
+            <properties>
+                <logkv.output>target/lint</logkv.output>
+            </properties>
             <build>
                 <plugins>
+                    <plugin>
+                        <groupId>com.diffplug.spotless</groupId>
+                        <artifactId>spotless-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>check-format</id>
+                                <phase>validate</phase>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-compiler-plugin</artifactId>
@@ -617,39 +633,39 @@
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
                 <!-- A whole build runs these once, in the locales that are harder to pass in. -->
                 <locales.only>text</locales.only>
+                <omitted.groups>long,${rest.groups}</omitted.groups>
+                <test.timed>true</test.timed>
+            </properties>
+        </profile>
+        <!-- Only the tests that CI runs after verify. -->
+        <profile>
+            <id>rest</id>
+            <properties>
+                <included.groups>${rest.groups}</included.groups>
+                <test.reports>rest/surefire-reports</test.reports>
                 <omitted.groups>long</omitted.groups>
             </properties>
         </profile>
-        <!-- Adds the tests that are tagged "long", with their small counts. -->
+
+        <!-- Only the tests that CI leaves to the gate. -->
+        <profile>
+            <id>long</id>
+            <properties>
+                <test.timed>false</test.timed>
+                <included.groups>long</included.groups>
+                <omitted.groups>no-such-tag</omitted.groups>
+            </properties>
+        </profile>
+
+        <!-- The tests of verify, rest and long together. -->
         <profile>
             <id>all</id>
             <properties>
+                <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
             </properties>
         </profile>
-        <!-- The large counts of every suite, see docs/internals/testing.md. Modules add their own. -->
-        <profile>
-            <id>crash</id>
-            <properties>
-                <omitted.groups>no-such-tag</omitted.groups>
-                <locales.only/>
-                <test.jit/>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.effort>full</logkv.effort>
-                                <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
+
         <!-- Adds what a public Maven repository requires. See RELEASING.md. -->
         <profile>
             <id>publish</id>
@@ -758,8 +774,9 @@
         <profile>
             <id>locales</id>
             <properties>
+                <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
-                <locales.groups/>
+                <locales.groups>any() | none()</locales.groups>
                 <locales.skip>false</locales.skip>
             </properties>
             <build>
@@ -780,7 +797,7 @@
             </build>
         </profile>
         <!-- Runs only the fuzz tests, under Jazzer, a fuzzer with native code that the default build
-             does not use. See docs/internals/testing.md for input counts and time limits. -->
+             does not use. See docs/internals/testing.md. -->
         <profile>
             <id>fuzz</id>
             <properties>
@@ -805,7 +822,7 @@
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
                             <systemPropertyVariables>
-                                <logkv.fuzz.jazzer>true</logkv.fuzz.jazzer>
+                                <logkv.suite>fuzz</logkv.suite>
                                 <logkv.test.timeoutSeconds>14400</logkv.test.timeoutSeconds>
                             </systemPropertyVariables>
                         </configuration>

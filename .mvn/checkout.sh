@@ -102,10 +102,10 @@ build() {
     fi
 }
 
-# Tests, format and lint are left to 'verify'. The last line reports success, which a pipe would lose.
+# Tests are left to 'verify'. The last line reports success, which a pipe would lose.
 package() (
     cd "$root" && . "$parts/fast-build.sh" &&
-        fast_maven "$output" -Dlint.skip -Dmaven.test.skip=true -Dtestkit.skip=true "-Dlogkv.launcher=$extent" \
+        fast_maven "$output" -Dmaven.test.skip=true -Dtestkit.skip=true "-Dlogkv.launcher=$extent" \
             -pl cli -am package && printf '\nlogkv: packaged\n'
 )
 

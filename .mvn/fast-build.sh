@@ -1,5 +1,5 @@
 # Sourced by 'dev' and the launcher: Maven builds in a directory of their own below each module's target,
-# so that './mvnw verify' never takes their classes for linted ones. Run the functions in the project's root.
+# so that they and './mvnw verify' never disturb each other. Run the functions in the project's root.
 # shellcheck shell=sh
 
 # Prints the directories of all modules, each after those that it depends on.

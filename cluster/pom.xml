@@ -15,6 +15,11 @@
     <description>Replicates and shards a LogKV server with Apache Ratis.</description>
 
     <!-- No module descriptor: Ratis's jars split packages, so they must be on the class path. -->
+    <properties>
+        <!-- These tests mostly wait, for elections and for Ratis to close. -->
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

@@ -27,6 +27,11 @@
         </dependencies>
     </dependencyManagement>
 
+    <properties>
+        <!-- The cluster, the scripts and the command line wait for this module. -->
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

@@ -24,9 +24,9 @@
         <locales.skip>false</locales.skip>
         <!-- The longest module. -->
         <forkCount>2</forkCount>
-        <!-- The concurrency tests must also meet optimized code, so hot methods still reach the
-             optimizing compiler, at ten times its usual thresholds. -->
-        <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
+        <!-- The concurrency tests, which run after verify, must also meet optimized code. Hot methods
+             then reach the optimizing compiler, at ten times its usual thresholds. -->
+        <test.jit.late>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit.late>
         <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
@@ -71,6 +71,25 @@
     </dependencies>
 
     <profiles>
+        <profile>
+            <id>rest</id>
+            <properties>
+                <test.jit>${test.jit.late}</test.jit>
+            </properties>
+        </profile>
+        <profile>
+            <id>long</id>
+            <properties>
+                <test.jit>${test.jit.late}</test.jit>
+            </properties>
+        </profile>
+        <profile>
+            <id>all</id>
+            <properties>
+                <test.jit>${test.jit.late}</test.jit>
+            </properties>
+        </profile>
+
         <!-- Only orders the build, like the profile after-engine-tests of the benchmarks. -->
         <profile>
             <id>after-jcache</id>

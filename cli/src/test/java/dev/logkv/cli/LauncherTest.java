@@ -238,7 +238,7 @@ class LauncherTest {
         }
 
         assertThat(Files.readAllLines(checkout.resolve("calls")))
-                .allMatch(call -> call.contains("-Dlint.skip"))
+                .allMatch(call -> !call.contains("-Plint"))
                 .allMatch(call -> call.contains("-Dlogkv.output=target/launcher"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("-Dlogkv.launcher=core"),

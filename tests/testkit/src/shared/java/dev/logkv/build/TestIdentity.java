@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManagerFactory;
@@ -20,6 +21,17 @@ public final class TestIdentity {
     private static final String PASSWORD = "temporary";
     private static final String ALIAS = "key";
     private static final Map<String, TestIdentity> MADE = new ConcurrentHashMap<>();
+
+    /** By default, each access to a key in a key store derives a password 10,000 times. */
+    private static final List<String> ITERATION_COUNTS =
+            List.of(
+                    "keystore.pkcs12.keyPbeIterationCount",
+                    "keystore.pkcs12.certPbeIterationCount",
+                    "keystore.pkcs12.macIterationCount");
+
+    static { // for the key stores in which Netty and gRPC keep the keys
+        ITERATION_COUNTS.forEach(name -> System.setProperty(name, "1"));
+    }
 
     private final KeyStore keys;
 
@@ -106,6 +118,10 @@ public final class TestIdentity {
                                 Path.of(System.getProperty("java.home"), "bin", "keytool")
                                         .toString(),
                                 "-J-XX:TieredStopAtLevel=1",
+                                "-J-XX:+UseSerialGC",
+                                "-J-D" + ITERATION_COUNTS.get(0) + "=1",
+                                "-J-D" + ITERATION_COUNTS.get(1) + "=1",
+                                "-J-D" + ITERATION_COUNTS.get(2) + "=1",
                                 "-genkeypair",
                                 "-alias",
                                 ALIAS,

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A few faults that need no privileges. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
+@Tag("core")
 class LoopbackFaultTest {
     private static final long SEED = Effort.seed(1);
 
