@@ -1,6 +1,7 @@
 """Builds what the suites test, and unpacks it into the current directory.
 
-With REUSE=1, an existing archive is not built again. The other files are cached in target/deploy.
+With REUSE=1, an existing archive is not built again. The image is cached in target/deploy,
+and its Debian beside the programs of ./dev install.
 """
 import os
 import shutil
@@ -23,7 +24,7 @@ def archive():
 
 def debian():
     """Returns a tar file of a minimal Debian, which has no Java."""
-    file = CACHE / "debian.tar"
+    file = Path(os.environ.get("LOGKV_TOOLS", CACHE), "debian.tar")
     if not file.exists():
         print("installing a minimal Debian")
         run("debootstrap", "--variant=minbase", "bookworm", "debian")
@@ -38,6 +39,7 @@ def image():
     files = CACHE / "image.tar"
     if not files.exists() or files.stat().st_mtime < source.stat().st_mtime:
         print("building the image")
+        CACHE.mkdir(parents=True, exist_ok=True)
         unpack(source, "context", "--strip-components=1")
         storage = Path("buildah").resolve()
         buildah = ["buildah", "--storage-driver=vfs", f"--root={storage}/root", f"--runroot={storage}/run"]
@@ -59,6 +61,6 @@ def unpack(file, directory, *options):
 
 
 def pack(directory, file):
-    CACHE.mkdir(parents=True, exist_ok=True)
+    file.parent.mkdir(parents=True, exist_ok=True)
     run("tar", "--numeric-owner", "--exclude=*.deb", "-cf", f"{file}.new", "-C", directory, ".")
     os.rename(f"{file}.new", file)

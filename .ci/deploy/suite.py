@@ -12,9 +12,18 @@ SUITE_SECONDS_MAX = 2400
 
 
 def main(prepare, *steps):
-    """Calls prepare, which may download, and then the steps. All run in one temporary directory."""
+    """Calls prepare, which may download, and then the steps. All run in one temporary directory.
+
+    The script's argument, if any, names the last step to run.
+    """
     sys.stdout.reconfigure(line_buffering=True)
-    if sys.argv[1:] == ["--isolated"]:
+    last = [word for word in sys.argv[1:] if word != "--isolated"]
+    names = [step.__name__ for step in steps]
+    if last:
+        if last[0] not in names:
+            sys.exit(f"the steps are: {' '.join(names)}")
+        steps = steps[:names.index(last[0]) + 1]
+    if "--isolated" in sys.argv:
         run("ip", "link", "set", "lo", "up")
         for step in steps:
             begun = time.monotonic()
@@ -32,7 +41,7 @@ def main(prepare, *steps):
     prepare()
     status = subprocess.call(
         ["unshare", "--net", "--pid", "--mount-proc", "--kill-child",
-         "timeout", "--foreground", str(SUITE_SECONDS_MAX), sys.executable, "-B", script, "--isolated"],
+         "timeout", "--foreground", str(SUITE_SECONDS_MAX), sys.executable, "-B", script, "--isolated", *last],
         env={"PATH": os.environ["PATH"], "HOME": work, "LANG": "C.UTF-8"})
     if status == 0:
         shutil.rmtree(work)

@@ -12,8 +12,8 @@ from xml.etree import ElementTree
 import processes
 
 LOG = "log.txt"
-BUILDS = ("target", "target/dev", "target/lint")
-"""The build directories of ./mvnw, ./dev and .ci/run in a module."""
+BUILDS = ("target", "target/*")
+"""Where a module has its outputs: ./dev and .ci/run use directories of their own."""
 REPORTS = "surefire-reports"
 EVIDENCE = ("cluster-failures", "fuzz")
 """The directories in which tests leave logs and inputs after a failure."""

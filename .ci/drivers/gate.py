@@ -69,8 +69,8 @@ class Gate:
         history = self._record.attempts[part.name]
         timeout = TIMEOUT_FACTOR * part.takes_seconds + TIMEOUT_EXTRA_SECONDS
         # The watchdog comes first, so that a test that hangs leaves a thread dump.
-        watchdog = [] if part.is_script else [f"-Dlogkv.test.timeoutSeconds={timeout * 2 // 3}"]
-        command = part.command(self._record.seed, [*part.gate_arguments, *watchdog])
+        watchdog = f"-Dlogkv.test.timeoutSeconds={timeout * 2 // 3}"
+        command = part.command(self._record.seed, [*part.gate_arguments, watchdog])
         directory = self._record.directory / f"{part.name}-{len(history) + 1}"
         with self._lock:
             history.append(Attempt(command, directory.name))  # remains if the gate is killed

@@ -28,8 +28,8 @@ class Suite:
     soak: str
 
     def command(self, seed: int, arguments: Sequence[str]) -> list[str]:
-        """Returns the command that runs the suite in a checkout. A script takes no seed."""
-        return ["./dev", "suite", self.name, *arguments, *([] if self.is_script else [f"-Dlogkv.seed={seed}"])]
+        """Returns the command that runs the suite in a checkout. A script takes neither seed nor arguments."""
+        return ["./dev", "suite", self.name, *([] if self.is_script else [*arguments, f"-Dlogkv.seed={seed}"])]
 
 
 def parse(text: str) -> list[Suite]:

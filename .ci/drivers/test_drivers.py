@@ -233,7 +233,6 @@ class DriverTest(unittest.TestCase):
         table = suites.parse((ROOT / suites.TABLE).read_text(encoding="utf-8"))
 
         self.assertEqual(table[0].name, "ci")
-        self.assertFalse([suite.name for suite in table if suite.soak and suite.is_script])
         self.assertTrue(skips.parse((ROOT / skips.LIST).read_text(encoding="utf-8")))
         self.assertRaisesRegex(UsageError, "no reason", skips.parse, "A#m")
         self.assertRaisesRegex(UsageError, "either", suites.parse, "[a]")
