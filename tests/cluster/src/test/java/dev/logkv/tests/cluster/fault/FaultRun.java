@@ -37,7 +37,7 @@ final class FaultRun implements AutoCloseable {
     private static final int VIOLATIONS_SHOWN = 5;
 
     /** An AOT cache for the nodes pays off from this many faults. */
-    private static final int CACHE_FAULTS_MIN = 7;
+    private static final int CACHE_FAULTS_MIN = 20;
 
     private final TestCluster cluster;
     private final Workload workload;

@@ -20,6 +20,9 @@ final class NodeCommand {
                     "-XX:-UsePerfData",
                     "--sun-misc-unsafe-memory-access=allow",
                     "-Dio.netty.noUnsafe=true",
+                    "-Dio.netty.leakDetection.level=disabled",
+                    "-Dio.netty.jfr.enabled=false",
+                    "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled",
                     "-Dorg.apache.ratis.thirdparty.io.netty.transport.noNative=true",
                     "-Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true",
                     "-Djava.util.logging.SimpleFormatter.format=%1$tT.%1$tL %4$s %3$s: %5$s%6$s\n");
