@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @InSuite("upgrade")
 class UpgradeTest {
     /** The rounds of acknowledged writes that each combination of releases must serve. */
-    private static final int ROUNDS = 20;
+    private static final int ROUNDS = Effort.of(4, 20);
 
     private final Release release = new Release();
 
@@ -144,12 +144,23 @@ class UpgradeTest {
         cluster.nodes().forEach(node -> upgrade(node.set("peers", shards + "," + peers)));
     }
 
-    /** Kills and restarts leaders until one of the wanted release has won and served. */
+    /**
+     * Kills and restarts leaders until one of the wanted release has won and served. The other
+     * release's follower misses some writes first, so that it rarely wins.
+     */
     private void failOverTo(boolean upgraded) throws IOException {
         for (int kills = 0; Release.isUpgraded(cluster.leader(0)) != upgraded; kills++) {
             assertThat(kills).as("elections that the other release has won").isLessThan(20);
             TestNode leader = cluster.leader(0);
+            List<TestNode> rivals =
+                    cluster.followers(0).stream()
+                            .filter(node -> Release.isUpgraded(node) != upgraded)
+                            .toList();
+            rivals.forEach(TestNode::pause);
+            awaitWrites();
             leader.kill();
+            rivals.forEach(TestNode::resume);
+            awaitWrites();
             if (upgraded) {
                 release.start(leader, "");
             } else {
@@ -179,6 +190,10 @@ class UpgradeTest {
                         () -> assertThat(node.status().text()).contains("health=healthy ready=1"));
             }
         }
+        awaitWrites();
+    }
+
+    private void awaitWrites() {
         for (int i = 0; i < ROUNDS; i++) {
             long now = workload.now();
             Await.until(() -> workload.assertProgressSince(now));
