@@ -155,6 +155,7 @@ class UpgradeTest {
             List<TestNode> rivals =
                     cluster.followers(0).stream()
                             .filter(node -> Release.isUpgraded(node) != upgraded)
+                            .limit(1)
                             .toList();
             rivals.forEach(TestNode::pause);
             awaitWrites();
