@@ -74,6 +74,9 @@ class RedisDifferentialTest {
                         LogKVServer server = serve(store)) {
                     runSession(redis.address(), server.address(), 2 + sessions % 2);
                     untried.removeAll(succeeded);
+                    if (!untried.isEmpty()) {
+                        System.out.println("no success in " + step + " commands: " + untried);
+                    }
                     // Recovery finds the session's writes in the log, in a table or compacted.
                     switch (sessions % 5) {
                         case 1, 2 -> store.flush();

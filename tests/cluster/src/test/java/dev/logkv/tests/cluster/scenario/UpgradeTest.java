@@ -63,7 +63,7 @@ class UpgradeTest {
         assertDatabase1(releaseHasDatabases, "old");
         upgrade(nodes.get(2));
         Await.until(() -> assertThat(inDatabase1("SET k v")).isEqualTo("+OK"));
-        restartWithPeers();
+        setPeers(); // for the next upgrade
         check("all nodes upgraded");
 
         if (!releaseHasDatabases) {
@@ -104,7 +104,8 @@ class UpgradeTest {
         check("an old node has copied from new ones");
 
         upgrade(nodes.get(2));
-        restartWithPeers();
+        setPeers();
+        nodes.forEach(this::upgrade);
         nodes.get(0).wipe();
         nodes.get(0).restart();
         awaitService();
@@ -136,12 +137,12 @@ class UpgradeTest {
         awaitService();
     }
 
-    private void restartWithPeers() {
+    private void setPeers() {
         String peers =
                 cluster.nodes().stream()
                         .map(node -> address(node) + "@" + node.host().raftPort())
                         .collect(Collectors.joining(","));
-        cluster.nodes().forEach(node -> upgrade(node.set("peers", shards + "," + peers)));
+        cluster.nodes().forEach(node -> node.set("peers", shards + "," + peers));
     }
 
     /**
