@@ -24,7 +24,9 @@ BUDGET_SECONDS_MAX = 600
 """Beyond this, a new seed is worth more, and a failure takes too long to repeat."""
 REPEAT_FACTOR = 2
 """The repetition may be slower than the run, and must still reach the same round."""
-TIMEOUT_SECONDS = 7200
+TIMEOUT_FACTOR = 20
+"""A turn has several classes or formats, each with the whole budget."""
+TIMEOUT_EXTRA_SECONDS = 3600
 
 
 @dataclass(frozen=True)
@@ -81,7 +83,8 @@ def run(
             break
         seed, seconds = random.randrange(suites.SEEDS), min(budget, left)
         directory = logs / f"{number}-{turn.name}"
-        attempt = attempts.run(turn.command(seed, seconds), checkout, directory, TIMEOUT_SECONDS, stop)
+        timeout = TIMEOUT_FACTOR * seconds + TIMEOUT_EXTRA_SECONDS
+        attempt = attempts.run(turn.command(seed, seconds), checkout, directory, timeout, stop)
         say(f"{turn.name}, seed {seed} ({clock(attempt.seconds)}): {attempt.problem or 'ok'}")
         if not attempt.problem:
             passed += 1

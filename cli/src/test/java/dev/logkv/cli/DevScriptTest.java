@@ -28,7 +28,7 @@ class DevScriptTest {
             options = -Pall
 
             [random]
-            using = Effort\\.seed\\(
+            using = seed\\(
 
             [kills]
             tests = *KillTest
@@ -137,8 +137,8 @@ class DevScriptTest {
     void suite_withARule_selectsTheMatchingClassesOfNoOtherSuite() throws Exception {
         assertThat(dev("suite", "random").output).contains("no test class").doesNotContain("maven");
 
-        create("server/src/test/java/a/KillTest.java", "Effort.seed(1)");
-        create("server/src/test/java/a/BrowserTest.java", "@InSuite(\"browser\")\nEffort.seed(1)");
+        create("server/src/test/java/a/KillTest.java", "seed(1)");
+        create("server/src/test/java/a/BrowserTest.java", "@InSuite(\"browser\")\nseed(1)");
 
         assertThat(dev("suite", "random").output).contains("-pl server -am", "-Dtest=a/KillTest ");
         assertThat(dev("list", "random").output).isEqualTo("a.KillTest\n");
