@@ -114,46 +114,6 @@
                 </dependency>
             </dependencies>
         </profile>
-        <!-- The crash, fault and corruption suites with their large counts. A suite fails if it does not
-             reach its count. What each property means: docs/internals/testing-engine.md. -->
-        <profile>
-            <id>crash</id>
-            <properties>
-                <test.jit/>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <logkv.crash.images>1000000</logkv.crash.images>
-                                <logkv.crash.recoveries>20000</logkv.crash.recoveries>
-                                <logkv.crash.oneIn>1</logkv.crash.oneIn>
-                                <logkv.fault.count>200000</logkv.fault.count>
-                                <logkv.fault.stride>1</logkv.fault.stride>
-                                <logkv.damage.log>60000</logkv.damage.log>
-                                <logkv.damage.tables>500000</logkv.damage.tables>
-                                <logkv.bugs.stride>1</logkv.bugs.stride>
-                                <logkv.heap.stride>1</logkv.heap.stride>
-                                <logkv.map.stride>1</logkv.map.stride>
-                                <logkv.kill.count>100</logkv.kill.count>
-                                <logkv.pages.stores>4</logkv.pages.stores>
-                                <logkv.lincheck.programs>100</logkv.lincheck.programs>
-                                <logkv.model.operations>16000000</logkv.model.operations>
-                                <logkv.model.deleteHeavy>500</logkv.model.deleteHeavy>
-                                <logkv.queues.steps>30000</logkv.queues.steps>
-                                <logkv.transactions.count>1000000</logkv.transactions.count>
-                                <logkv.systems.tests>all</logkv.systems.tests>
-                                <logkv.year.seeds>50</logkv.year.seeds>
-                                <logkv.corruption.seeds>200</logkv.corruption.seeds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
         <!-- Mutation testing of one engine package with its own fast tests. Surviving mutants are
              listed in target/pit-reports. -->
         <profile>

@@ -23,11 +23,16 @@ final class ForbiddenWords {
     static List<String> violations(JavaSource source) {
         var violations = new ArrayList<String>();
         String code = source.code();
-        report(source, code, UNSAFE, "internals of the JDK are not used", violations);
-        if (isTest(source.path())) {
+        // Searching for a plain word first is much faster than a pattern.
+        if (code.contains("misc") || code.contains("jdk")) {
+            report(source, code, UNSAFE, "internals of the JDK are not used", violations);
+        }
+        if (isTest(source.path()) && code.contains("sleep")) {
             report(source, code, SLEEP, "no test sleeps; time is injected", violations);
         }
-        report(source, source.text(), UNFINISHED, "finish it, or leave it out", violations);
+        if (source.text().contains("TO" + "DO") || source.text().contains("FIX" + "ME")) {
+            report(source, source.text(), UNFINISHED, "finish it, or leave it out", violations);
+        }
         return violations;
     }
 

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,6 +23,9 @@ record JavaSource(String path, String text, String code) {
 
     private static final Pattern PACKAGE = Pattern.compile("(?m)^\\s*package\\s+([\\w.]+)\\s*;");
 
+    /** The sources of each project root, which several tests read. */
+    private static final Map<Path, List<JavaSource>> PROJECTS = new HashMap<>();
+
     static JavaSource of(String path, String text) {
         return new JavaSource(path, text, blank(text));
     }
@@ -30,7 +35,11 @@ record JavaSource(String path, String text, String code) {
     }
 
     /** All Java files of the project, in the order of its modules. */
-    static List<JavaSource> ofAllModules(Path root) throws IOException {
+    static synchronized List<JavaSource> ofAllModules(Path root) throws IOException {
+        List<JavaSource> known = PROJECTS.get(root);
+        if (known != null) {
+            return known;
+        }
         List<Path> modules;
         try (Stream<Path> poms = Files.find(root, 3, (p, _) -> p.endsWith("pom.xml"))) {
             modules = poms.map(p -> p.resolveSibling("")).sorted().toList();
@@ -39,6 +48,7 @@ record JavaSource(String path, String text, String code) {
         for (Path module : modules) {
             sources.addAll(below(root, module.resolve("src")));
         }
+        PROJECTS.put(root, List.copyOf(sources));
         return sources;
     }
 
@@ -93,19 +103,22 @@ record JavaSource(String path, String text, String code) {
     }
 
     private static String blank(String text) {
-        var out = new StringBuilder(text.length());
+        char[] out = text.toCharArray();
         int at = 0;
-        while (at < text.length()) {
-            int end = endOfLiteralOrComment(text, at);
+        while (at < out.length) {
+            char next = out[at];
+            int end =
+                    next == '/' || next == '"' || next == '\''
+                            ? endOfLiteralOrComment(text, at)
+                            : at;
             if (end == at) {
-                out.append(text.charAt(at++));
-            } else {
-                for (; at < end; at++) {
-                    out.append(text.charAt(at) == '\n' ? '\n' : ' ');
-                }
+                at++;
+            }
+            for (; at < end; at++) {
+                out[at] = out[at] == '\n' ? '\n' : ' ';
             }
         }
-        return out.toString();
+        return String.valueOf(out);
     }
 
     /**

@@ -1,21 +1,27 @@
 package dev.logkv.lz4;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Fuzzes the decompressor with arbitrary blocks. */
 class Lz4FuzzTest {
 
     @Test
     void decompress_savedInputsAndMutations_givesTheLengthOrAnException() {
-        FuzzRun.of(Lz4Fuzz.TARGET);
+        Budget.start(1)
+                .rounds()
+                .forEach(round -> FuzzRun.of(Lz4Fuzz.TARGET, Effort.seed(1) + round));
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    @InSuite("fuzz")
     void decompress_whatJazzerFinds_givesTheLengthOrAnException() throws Exception {
-        JazzerRun.of(Lz4Fuzz.TARGET);
+        if (Effort.selects(Lz4Fuzz.TARGET.format())) {
+            JazzerRun.of(Lz4Fuzz.TARGET, Effort.seed(1), Budget.seconds());
+        }
     }
 }

@@ -24,8 +24,7 @@ public final class CrashFailure extends AssertionError {
                workload '%s', seed %s, image %s, before %s: %s
                  actions:
                %s
-                 again: ./dev test CrashTest \
-               '-Dlogkv.crash.workload=%s' -Dlogkv.crash.seed=%s '-Dlogkv.crash.image=%s'"""
+                 again: ./dev test CrashTest '-Dlogkv.only=%s' -Dlogkv.seed=%s"""
                 .formatted(
                         workload.name(),
                         workload.seed(),
@@ -34,7 +33,6 @@ public final class CrashFailure extends AssertionError {
                         cause.getMessage() == null ? cause : cause.getMessage(),
                         actions,
                         workload.name(),
-                        workload.seed(),
-                        image);
+                        workload.seed());
     }
 }

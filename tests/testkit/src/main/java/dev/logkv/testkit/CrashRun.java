@@ -24,12 +24,10 @@ public final class CrashRun {
 
     private static final int NESTED_ONE_IN_FACTOR = 24;
 
-    /** If set, only the image with this name and the images it is nested in are checked. */
-    private static final @Nullable String ONLY = System.getProperty("logkv.crash.image");
-
     private final CrashWorkload workload;
     private final GroupSubmitter submitter;
     private final int oneIn;
+    private final int part;
     private final CrashOracle oracle;
     private final Set<Long> checked = new HashSet<>();
     private final Set<Long> contents = new HashSet<>();
@@ -37,10 +35,11 @@ public final class CrashRun {
     private long nested;
     private @Nullable CrashFailure failure;
 
-    private CrashRun(CrashWorkload workload, GroupSubmitter submitter, int oneIn) {
+    private CrashRun(CrashWorkload workload, GroupSubmitter submitter, int oneIn, int part) {
         this.workload = workload;
         this.submitter = submitter;
         this.oneIn = oneIn;
+        this.part = part;
         this.oracle = new CrashOracle(workload);
     }
 
@@ -60,15 +59,17 @@ public final class CrashRun {
      * @throws CrashFailure at the first image from which the store recovers incorrectly
      */
     public static Counts of(CrashWorkload workload, GroupSubmitter submitter) {
-        return of(workload, submitter, 1);
+        return of(workload, submitter, 1, 0);
     }
 
     /**
      * Runs a workload, checking only one in {@code oneIn} top-level images, along with their nested
      * images.
+     *
+     * @param part which of the {@code oneIn} disjoint samples to check, from 0
      */
-    public static Counts of(CrashWorkload workload, GroupSubmitter submitter, int oneIn) {
-        CrashRun run = new CrashRun(workload, submitter, oneIn);
+    public static Counts of(CrashWorkload workload, GroupSubmitter submitter, int oneIn, int part) {
+        CrashRun run = new CrashRun(workload, submitter, oneIn, part);
         try (SimulatedFileSystem fs =
                 SimulatedFileSystem.crashable(workload.crashes(workload.imagesMax()))) {
             run.enumerate(fs, new History(), workload.actions(), VirtualClock.START_MILLIS, "", 0);
@@ -141,16 +142,14 @@ public final class CrashRun {
             String path,
             int depth) {
         String name = path + image.name();
-        if (ONLY != null && !(ONLY + "/").startsWith(name + "/")) {
-            return;
-        }
+
         int promised = history.promised(image.isProcessDeath());
         long obligations = Page.mix(promised, history.sequence(history.begun()));
         long looked = Page.mix(image.contentHash(), obligations);
         if (!checked.add(Page.mix(looked, image.isProcessDeath() ? 1 : 0))) {
             return;
         }
-        if (depth == 0 && ONLY == null && Math.floorMod(image.contentHash() >> 16, oneIn) != 0) {
+        if (depth == 0 && Math.floorMod(image.contentHash() >> 16, oneIn) != part) {
             return;
         }
         contents.add(image.contentHash());
@@ -170,7 +169,7 @@ public final class CrashRun {
 
     private boolean isSampled(CrashImage image, int depth) {
         long oneIn = workload.nestedOneIn() * (depth == 0 ? 1L : NESTED_ONE_IN_FACTOR);
-        return ONLY != null || Math.floorMod(image.contentHash() >> 8, oneIn) == 0;
+        return Math.floorMod(image.contentHash() >> 8, oneIn) == 0;
     }
 
     private void recoverAgain(

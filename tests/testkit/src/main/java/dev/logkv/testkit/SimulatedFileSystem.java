@@ -8,7 +8,9 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -292,11 +294,11 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
 
     /** Returns the number of hard links to a file. */
     int links(Inode inode) {
-        return (int)
-                directories.values().stream()
-                        .flatMap(directory -> directory.current.values().stream())
-                        .filter(linked -> linked == inode)
-                        .count();
+        int links = 0;
+        for (DirectoryNode directory : directories.values()) {
+            links += Collections.frequency(directory.current.values(), inode);
+        }
+        return links;
     }
 
     /** Returns a directory, creating it if necessary. */
@@ -357,8 +359,17 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
     }
 
     public synchronized long freeBytes() {
-        inodes.stream().filter(inode -> !inode.isInUse()).toList().forEach(this::releaseIfUnused);
-        return Math.max(0, bytesMax - inodes.stream().mapToLong(Inode::size).sum());
+        long used = 0;
+        for (Iterator<Inode> all = inodes.iterator(); all.hasNext(); ) {
+            Inode inode = all.next();
+            if (inode.isInUse()) {
+                used += inode.size();
+            } else {
+                inode.release();
+                all.remove();
+            }
+        }
+        return Math.max(0, bytesMax - used);
     }
 
     private Boundary boundary(String label, @Nullable Write inFlight) {

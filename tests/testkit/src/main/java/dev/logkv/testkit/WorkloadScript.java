@@ -15,9 +15,6 @@ import java.util.SplittableRandom;
 /** Builds the actions of one crash workload from a seed. */
 public final class WorkloadScript {
 
-    /** A multiplier for the number of crash images and the rate of nested crashes. */
-    private static final int CLOSENESS = Integer.getInteger("logkv.crash.closeness", 1);
-
     private final long seed;
     private final int keys;
     private final SplittableRandom random;
@@ -63,8 +60,8 @@ public final class WorkloadScript {
                 options,
                 shape,
                 List.copyOf(actions),
-                imagesMax * CLOSENESS,
-                Math.max(1, nestedOneIn / CLOSENESS),
+                imagesMax,
+                nestedOneIn,
                 2);
     }
 

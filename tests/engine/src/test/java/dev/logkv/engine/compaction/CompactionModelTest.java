@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.logkv.build.Effort;
+import dev.logkv.build.Budget;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,17 +26,21 @@ import org.junit.jupiter.api.Test;
  * list of all operations.
  */
 @Tag("slow")
+@Tag("core")
 final class CompactionModelTest {
 
     private static final int STEPS_MAX = 500;
 
     @Test
-    void steps_randomHistories_everySnapshotReadsTheSame() throws IOException {
-        for (long seed = 0; seed < Effort.of(4, 30); seed++) {
-            try (RandomTree tree = new RandomTree(seed)) {
-                tree.run();
-            }
-        }
+    void steps_randomHistories_everySnapshotReadsTheSame() {
+        Seeds.run(
+                0,
+                Budget.start(4),
+                seed -> {
+                    try (RandomTree tree = new RandomTree(seed)) {
+                        tree.run();
+                    }
+                });
     }
 
     /** One random history. */

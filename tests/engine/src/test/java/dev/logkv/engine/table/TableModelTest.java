@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * sorted set.
  */
 @Tag("slow")
+@Tag("core")
 class TableModelTest {
 
     private static final int BUCKETS = 4;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * that recovery.
  */
 @Tag("slow")
+@Tag("core")
 class ManifestCrashTest {
 
     private static final int IMAGES_MAX = 60;

@@ -16,9 +16,11 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
+import dev.logkv.build.Budget;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,8 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class MapContractTest {
 
-    /** Runs one in this many tests; 1 runs all. A prime, so that every kind of test is sampled. */
-    private static final int STRIDE = Integer.getInteger("logkv.map.stride", 71);
+    /** Runs one in this many tests per seed. A prime, so that every kind of test is sampled. */
+    private static final int STRIDE = 71;
 
     /** How many failed tests are shown. */
     private static final int FAILURES_MAX = 5;
@@ -66,11 +68,15 @@ class MapContractTest {
     @ParameterizedTest(name = "in a transaction: {0}")
     @ValueSource(booleans = {false, true})
     void map_ofABucket_keepsTheContractOfJavasMaps(boolean isInTransaction) {
+        Seeds.run(0, Budget.startShare(1, 2), seed -> sweep(isInTransaction, seed));
+    }
+
+    private void sweep(boolean isInTransaction, long seed) {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             LogKV db = SimulatedStore.open(fs, Options.defaults(), 1, new VirtualClock()).db();
             buckets.use(db, isInTransaction);
             TestResult result = new TestResult();
-            for (int i = 0; i < all.size(); i += STRIDE) {
+            for (int i = Math.floorMod(seed, STRIDE); i < all.size(); i += STRIDE) {
                 buckets.reuse();
                 all.get(i).run(result);
             }

@@ -13,6 +13,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.InSuite;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -29,7 +30,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -117,14 +117,14 @@ class StoreArgumentsTest {
 
     /** Writes a gigabyte. */
     @Test
-    @EnabledIfSystemProperty(named = "logkv.huge", matches = "true")
+    @InSuite("huge")
     void value_ofTheLimit_isStored(@TempDir Path directory) throws Exception {
         assertThat(hugeValue("value-limit", directory, "-Xmx5g")).containsExactly("stored");
     }
 
     /** Needs several gigabytes of memory. */
     @Test
-    @EnabledIfSystemProperty(named = "logkv.huge", matches = "true")
+    @InSuite("huge")
     void batch_beyondTheLimit_isRefused(@TempDir Path directory) throws Exception {
         assertThat(hugeValue("batch-beyond", directory, "-Xmx8g"))
                 .singleElement()

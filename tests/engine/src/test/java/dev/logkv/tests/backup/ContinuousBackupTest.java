@@ -12,6 +12,7 @@ import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
@@ -19,6 +20,7 @@ import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.support.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,56 +68,53 @@ class ContinuousBackupTest {
 
     @Test
     void round_withRandomFaults_hasAlwaysCopiedWhatItsStatusSays() {
-        for (int seed = 0;
-                seed < Integer.getInteger("logkv.backup.seeds", Effort.of(1, 100));
-                seed++) {
-            var random = new SplittableRandom(seed);
-            try (LogKV store = site.open(STORE)) {
-                BackgroundBackup backup =
-                        writer.unstarted(
-                                STORE,
-                                new Policy(
-                                        Duration.ofSeconds(30), Duration.ofSeconds(10), 1 << 20));
-                NavigableMap<Long, Long> written = new TreeMap<>();
-                faults =
-                        () -> {
-                            if (random.nextInt(6)
-                                    == 0) { // time passes and the store is written during requests
-                                site.clock.advance(700);
-                                put(store, " ".repeat(random.nextInt(900)) + site.clock.millis());
-                                written.put(site.clock.millis(), store.stats().sequence());
-                            }
-                            if (random.nextInt(60) == 0) {
-                                bucket.deliverLate();
-                            }
-                            return random.nextInt(20) == 0
-                                    ? Fault.values()[random.nextInt(Fault.values().length)]
-                                    : Fault.NONE;
-                        };
-                for (int round = 0; round < 80; round++) {
-                    run(backup, 1);
-                    if (random.nextInt(10) == 0) {
-                        store.compact();
-                    }
-                    var safe =
-                            written.floorEntry(
-                                    site.clock.millis() - backup.status().lag().toMillis());
-                    if (backup.status().hasBackup() && safe != null) {
-                        assertThat(Long.parseLong(site.newestText(reader).strip()))
-                                .as("seed %s", seed)
-                                .isGreaterThanOrEqualTo(safe.getKey());
-                        assertThat(backup.status().sequence())
-                                .isGreaterThanOrEqualTo(safe.getValue());
-                        assertThat(reader.verify(NONE).problems()).isEmpty();
-                    }
-                    Fault _ = faults.get();
+        Seeds.run(0, Budget.start(1), this::runWithRandomFaults);
+    }
+
+    private void runWithRandomFaults(long seed) {
+        var random = new SplittableRandom(seed);
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup =
+                    writer.unstarted(
+                            STORE,
+                            new Policy(Duration.ofSeconds(30), Duration.ofSeconds(10), 1 << 20));
+            NavigableMap<Long, Long> written = new TreeMap<>();
+            faults =
+                    () -> {
+                        if (random.nextInt(6)
+                                == 0) { // time passes and the store is written during requests
+                            site.clock.advance(700);
+                            put(store, " ".repeat(random.nextInt(900)) + site.clock.millis());
+                            written.put(site.clock.millis(), store.stats().sequence());
+                        }
+                        if (random.nextInt(60) == 0) {
+                            bucket.deliverLate();
+                        }
+                        return random.nextInt(20) == 0
+                                ? Fault.values()[random.nextInt(Fault.values().length)]
+                                : Fault.NONE;
+                    };
+            for (int round = 0; round < 80; round++) {
+                run(backup, 1);
+                if (random.nextInt(10) == 0) {
+                    store.compact();
                 }
-                faults = () -> Fault.NONE;
-                run(backup, 70);
-                assertThat(backup.status().problem()).as("seed %s", seed).isEmpty();
-                backup.finish();
-                assertThat(site.newestText(reader).strip()).isEqualTo(written.lastKey().toString());
+                var safe =
+                        written.floorEntry(site.clock.millis() - backup.status().lag().toMillis());
+                if (backup.status().hasBackup() && safe != null) {
+                    assertThat(Long.parseLong(site.newestText(reader).strip()))
+                            .as("seed %s", seed)
+                            .isGreaterThanOrEqualTo(safe.getKey());
+                    assertThat(backup.status().sequence()).isGreaterThanOrEqualTo(safe.getValue());
+                    assertThat(reader.verify(NONE).problems()).isEmpty();
+                }
+                Fault _ = faults.get();
             }
+            faults = () -> Fault.NONE;
+            run(backup, 70);
+            assertThat(backup.status().problem()).as("seed %s", seed).isEmpty();
+            backup.finish();
+            assertThat(site.newestText(reader).strip()).isEqualTo(written.lastKey().toString());
         }
     }
 

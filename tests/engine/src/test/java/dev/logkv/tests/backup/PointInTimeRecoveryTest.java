@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.testkit.Change;
@@ -12,6 +13,7 @@ import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.WorkloadScript;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,11 +29,11 @@ import org.junit.jupiter.api.Test;
  * result with a model.
  */
 @Tag("slow")
+@Tag("core")
 class PointInTimeRecoveryTest {
 
-    private static final long SEED = Long.getLong("logkv.backup.seed", 1);
-    private static final int MOMENTS =
-            Integer.getInteger("logkv.backup.moments", Effort.of(200, 1_000));
+    private static final long SEED = Effort.seed(1);
+    private static final int MOMENTS = Effort.of(200, 1_000);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final WorkloadScript script = new WorkloadScript(SEED, 40);
@@ -78,18 +80,22 @@ class PointInTimeRecoveryTest {
         Backup.Span span = listing.spans().getFirst();
         assertThat(span.firstSequence()).isZero();
         assertThat(span.lastSequence()).isEqualTo(home.driver.db().stats().sequence());
-        for (int i = 0; i < MOMENTS; i++) {
-            if (i % 2 == 0) {
+        Budget budget = Budget.start(MOMENTS);
+        int moments = 0;
+        for (; budget.allows(moments); moments++) {
+            if (moments % 2 == 0) {
                 long sequence = random.nextLong(span.lastSequence() + 1);
                 assertThat(home.check(new RestorePoint.AtSequence(sequence)).sequence())
+                        .as("%s, sequence %d", Seeds.options(SEED), sequence)
                         .isEqualTo(lastWhole(home, sequence));
             } else {
                 long millis = random.nextLong(span.first().toEpochMilli(), home.clock.millis() + 1);
                 assertThat(home.check(new RestorePoint.AtTime(millis)).sequence())
+                        .as("%s, time %d", Seeds.options(SEED), millis)
                         .isEqualTo(sequences.floorEntry(millis).getValue());
             }
         }
-        System.out.printf(Locale.ROOT, "moments restored: %d\n", MOMENTS);
+        System.out.printf(Locale.ROOT, "moments restored: %d\n", moments);
         home.close();
     }
 

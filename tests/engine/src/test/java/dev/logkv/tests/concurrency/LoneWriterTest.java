@@ -11,12 +11,14 @@ import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the fast path for a single writer: without concurrent writers, a {@code SYNC} write syncs
  * the log on the calling thread, and survives a power loss.
  */
+@Tag("slow")
 class LoneWriterTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(1, 3));

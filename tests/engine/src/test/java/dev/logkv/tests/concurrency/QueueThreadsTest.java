@@ -35,14 +35,12 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Every write also updates the queue's counters, in the same batch. A snapshot's scan must
  * therefore return exactly the items between its two counters. One more queue is drained by {@code
  * takeFirst}, which must return each item exactly once.
- *
- * <p>{@code logkv.queues.steps} is the number of steps of each worker.
  */
 @Tag("slow")
 class QueueThreadsTest {
 
-    private static final long SEED = Long.getLong("logkv.queues.seed", 1);
-    private static final int STEPS = Integer.getInteger("logkv.queues.steps", Effort.of(100, 200));
+    private static final long SEED = Effort.seed(1);
+    private static final int STEPS = Effort.of(100, 200);
     private static final int QUEUES = 3;
     private static final int TAKEN_QUEUE = QUEUES;
     private static final int SLOTS = 400;
@@ -61,7 +59,7 @@ class QueueThreadsTest {
     void scans_besideProducersAndConsumers_returnExactlyTheQueuedItems() throws Exception {
         try (LogKV db = TreeStore.open(temp)) {
             Deque<Snapshot> snapshots = new ArrayDeque<>();
-            WorkerThreads crew = new WorkerThreads(SEED, STEPS, 0);
+            WorkerThreads crew = new WorkerThreads(SEED, STEPS);
             for (int i = 0; i < QUEUES; i++) {
                 int queue = i;
                 crew.writer("worker " + i, random -> work(db, queue, random));

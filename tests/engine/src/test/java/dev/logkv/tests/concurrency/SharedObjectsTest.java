@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedObjectsTest {
 
     private static final int THREADS = 4;
-    private static final int ENTRIES = Integer.getInteger("logkv.shared.entries", 8_000);
+    private static final int ENTRIES = 8_000;
     private static final KeyCodec<Integer> INTS = KeyCodec.ofInt();
 
     /** The calls that pass an object to a callback, which puts keys with themselves as values. */

@@ -10,6 +10,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,9 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests closing a store while platform and virtual threads read and write it. Every thread must end
  * with "the store is closed", and none may hang.
  */
+@Tag("slow")
 class StoreCloseTest {
 
-    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(20, 50));
+    private static final int CYCLES = Effort.of(20, 50);
     private static final int KEYS = 64;
 
     /** A generous timeout that only a hung thread reaches. */
@@ -74,8 +77,9 @@ class StoreCloseTest {
     @Test
     void close_whileAllIsGoingOn_endsEverythingWithIllegalState(@TempDir Path directory)
             throws InterruptedException {
-        SplittableRandom random = new SplittableRandom(1);
-        for (int cycle = 0; cycle < CYCLES; cycle++) {
+        SplittableRandom random = new SplittableRandom(Effort.seed(1));
+        Budget budget = Budget.start(CYCLES);
+        for (int cycle = 0; budget.allows(cycle); cycle++) {
             ConcurrentLinkedQueue<Event> events = new ConcurrentLinkedQueue<>();
             Options options =
                     Options.builder().segmentBytes(64 << 10).eventListener(events::add).build();

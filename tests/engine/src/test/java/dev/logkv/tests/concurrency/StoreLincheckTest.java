@@ -6,8 +6,10 @@ import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
+import dev.logkv.tests.support.Seeds;
 import dev.logkv.tests.support.TreeStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,9 +18,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jetbrains.kotlinx.lincheck.CTestStructure;
+import org.jetbrains.kotlinx.lincheck.execution.RandomExecutionGenerator;
+import org.jetbrains.lincheck.datastructures.CTestConfiguration;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.jetbrains.lincheck.datastructures.RandomProvider;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -32,15 +38,17 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The test uses stress mode, with one shared store and separate keys for each program.
  * Lincheck's model checker cannot be used, because it neither sees off-heap memory nor controls the
  * store's background threads.
- *
- * <p>{@code logkv.lincheck.programs} sets the number of programs.
  */
 @Param(name = "key", gen = IntGen.class, conf = "0:3")
 @Param(name = "value", gen = IntGen.class, conf = "1:9")
 @Tag("slow")
 public class StoreLincheckTest {
 
-    private static final int PROGRAMS = Integer.getInteger("logkv.lincheck.programs", 3);
+    private static final int PROGRAMS = 3;
+
+    /** The number of distinct seeds. A higher one would take long to skip to. */
+    private static final int SEEDS = 10_000;
+
     private static final int RUNS_OF_EACH = Effort.of(20, 40);
     private static final int THREADS = 3;
     private static final int OPERATIONS_OF_EACH = 4;
@@ -49,6 +57,7 @@ public class StoreLincheckTest {
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
     private static @Nullable LogKV shared;
+    private static long sharedSeed;
 
     private final int instance = INSTANCES.incrementAndGet();
 
@@ -69,32 +78,45 @@ public class StoreLincheckTest {
                         "-Xshare:off",
                         "-XX:TieredStopAtLevel=" + Effort.of(1, 4));
         try (ChildJvm child =
-                ChildJvm.start(
-                        StoreLincheckTest.class,
-                        options,
-                        directory.toString(),
-                        String.valueOf(PROGRAMS),
-                        String.valueOf(RUNS_OF_EACH))) {
+                ChildJvm.start(StoreLincheckTest.class, options, directory.toString())) {
             List<String> report = child.lines();
 
             assertThat(report).as(String.join("\n", report)).containsExactly(LINEARIZABLE);
         }
     }
 
-    /** Takes the store's directory, the number of programs, and the runs of each. */
+    /** Takes the store's directory. */
     public static void main(String[] arguments) {
         try (LogKV store = TreeStore.open(Path.of(arguments[0]))) {
             shared = store;
-            new StressOptions()
-                    .iterations(Integer.parseInt(arguments[1]))
-                    .invocationsPerIteration(Integer.parseInt(arguments[2]))
-                    .threads(THREADS)
-                    .actorsPerThread(OPERATIONS_OF_EACH)
-                    .sequentialSpecification(Sorted.class)
-                    .check(StoreLincheckTest.class);
+            Seeds.run(0, Budget.start(1), StoreLincheckTest::check);
             System.out.println(LINEARIZABLE);
         } catch (AssertionError failure) {
             failure.printStackTrace(System.out);
+        }
+    }
+
+    private static void check(long seed) {
+        sharedSeed = seed;
+        new StressOptions()
+                .executionGenerator(SeededPrograms.class)
+                .iterations(PROGRAMS)
+                .invocationsPerIteration(RUNS_OF_EACH)
+                .threads(THREADS)
+                .actorsPerThread(OPERATIONS_OF_EACH)
+                .sequentialSpecification(Sorted.class)
+                .check(StoreLincheckTest.class);
+    }
+
+    /** Lincheck's generator takes no seed, so this one skips the programs of all lower seeds. */
+    public static final class SeededPrograms extends RandomExecutionGenerator {
+
+        public SeededPrograms(
+                CTestConfiguration configuration, CTestStructure structure, RandomProvider random) {
+            super(configuration, structure, random);
+            for (long i = sharedSeed % SEEDS * PROGRAMS; i > 0; i--) {
+                nextExecution();
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.tests.support.StampedValue;
 import dev.logkv.tests.support.TreeStore;
@@ -24,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,10 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests closing a store during flushes, compactions and table reads. Calls that overlap or follow
  * the close must fail with "the store is closed", and none may hang.
  */
+@Tag("slow")
 class StoreTreeCloseTest {
 
-    private static final int CYCLES = Integer.getInteger("logkv.close.cycles", Effort.of(8, 20));
-    private static final long SEED = Long.getLong("logkv.close.seed", 1);
+    private static final int CYCLES = Effort.of(8, 20);
+    private static final long SEED = Effort.seed(1);
     private static final int KEYS = 2_000;
 
     /** A generous timeout that only a hung thread reaches. */
@@ -69,7 +72,8 @@ class StoreTreeCloseTest {
     void close_whileTablesAreMade_endsEverythingWithIllegalState(@TempDir Path directory)
             throws InterruptedException {
         SplittableRandom random = new SplittableRandom(SEED);
-        for (int cycle = 0; cycle < CYCLES; cycle++) {
+        Budget budget = Budget.start(CYCLES);
+        for (int cycle = 0; budget.allows(cycle); cycle++) {
             ConcurrentLinkedQueue<Event> events = new ConcurrentLinkedQueue<>();
             LogKV store = TreeStore.open(directory.resolve("store-" + cycle / 5), events);
             closeUnderLoad(store, random.nextInt(1, 20_000), random);

@@ -29,17 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that reads are consistent and monotonic while flushes and compactions replace the memtables
  * and tables being read. Uses real threads and the real disk.
- *
- * <p>The writers run a fixed number of operations, or for {@code logkv.concurrency.seconds} if that
- * is set. {@code logkv.concurrency.seed} seeds the operations.
  */
 @Tag("slow")
 class StoreTreeConcurrencyTest {
 
-    private static final long SECONDS = Long.getLong("logkv.concurrency.seconds", 0);
-    private static final long SEED = Long.getLong("logkv.concurrency.seed", 1);
+    private static final long SEED = Effort.seed(1);
 
-    /** Operations per writer, in a run without a time limit. */
+    /** The minimum number of operations per writer. */
     private static final int OPERATIONS = Effort.of(4_000, 10_000);
 
     private static final int WRITERS = 2;
@@ -56,7 +52,7 @@ class StoreTreeConcurrencyTest {
         try (LogKV store = TreeStore.open(directory, events)) {
             ledger = new TreeLedger(store, WRITERS);
             counters = new TreeCounters(store, WRITERS);
-            WorkerThreads crew = new WorkerThreads(SEED, OPERATIONS, SECONDS);
+            WorkerThreads crew = new WorkerThreads(SEED, OPERATIONS);
             for (int i = 0; i < WRITERS; i++) {
                 int writer = i;
                 crew.writer("transfers", random -> ledger.transfer(writer, random));

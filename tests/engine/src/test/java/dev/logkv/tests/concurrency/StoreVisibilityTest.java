@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that a batch is invisible until all of it is in the memtable, and that the sync metrics
  * count only successful syncs and durable writes.
  */
+@Tag("slow")
 class StoreVisibilityTest {
 
     /** Exceeds the initial capacity of a memtable, so that the memtable must grow. */

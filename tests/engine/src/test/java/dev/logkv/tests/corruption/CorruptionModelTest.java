@@ -8,9 +8,12 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.version.Version;
 import dev.logkv.testkit.Compressed;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -35,10 +38,11 @@ import org.junit.jupiter.api.Test;
  * a range that the stats report as corrupt.
  */
 @Tag("slow")
+@Tag("core")
 class CorruptionModelTest {
 
-    private static final long FIRST_SEED = Long.getLong("logkv.corruption.seed", 1);
-    private static final int SEEDS = Integer.getInteger("logkv.corruption.seeds", 2);
+    private static final long FIRST_SEED = Effort.seed(1);
+    private static final int SEEDS = 2;
     private static final int STEPS = 120;
     private static final int KEYS = 200;
     private static final List<String> BUCKETS = List.of("", "a", "b");
@@ -46,7 +50,8 @@ class CorruptionModelTest {
     @Test
     void reads_amidBitFlips_giveTheModelsAnswerOrFailInReportedRanges() throws IOException {
         int failedReads = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        Budget budget = Budget.start(SEEDS);
+        for (long seed = FIRST_SEED; budget.allows(seed - FIRST_SEED); seed++) {
             Random random = new Random(seed * 7_919);
             TreeShape shape =
                     new TreeShape(
@@ -57,10 +62,12 @@ class CorruptionModelTest {
             try (CorruptibleStore store = new CorruptibleStore(shape, seed)) {
                 failedReads += new History(store, random).run();
             } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError("seed " + seed, failure);
+                throw new AssertionError("again with " + Seeds.options(seed), failure);
             }
         }
-        assertThat(failedReads).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(failedReads).isPositive();
+        }
     }
 
     private record Place(String bucket, int key) {}

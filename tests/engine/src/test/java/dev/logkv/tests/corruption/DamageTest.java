@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
-import dev.logkv.build.Effort;
+import dev.logkv.build.Budget;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.testkit.Change;
@@ -17,6 +17,7 @@ import dev.logkv.tests.corruption.DamagedStore.Opened;
 import dev.logkv.tests.corruption.DamagedStore.Outcome;
 import dev.logkv.tests.corruption.DamagedStore.Refused;
 import dev.logkv.tests.corruption.DamagedStore.Unreadable;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,10 +38,14 @@ import org.junit.jupiter.api.Test;
  * read never returns data that was not written.
  */
 @Tag("slow")
+@Tag("core")
 public class DamageTest {
 
-    /** The step between the byte offsets and file lengths that are tried. */
-    private static final int STRIDE = Effort.of(7, 1);
+    /** The step between the byte offsets and file lengths that one seed tries. */
+    private static final int STRIDE = 7;
+
+    /** The number of tests that share the budget. */
+    private static final int SWEEPS = 4;
 
     private static final int HEADER_BYTES = 96;
     private static final int SECTOR_BYTES = 512;
@@ -52,11 +56,6 @@ public class DamageTest {
                     .syncInterval(Duration.ZERO)
                     .freeSpaceFloor(0)
                     .build();
-
-    /** The minimum number of corrupt stores that the class must open; 0 if only some tests run. */
-    private static final long OPENED_MIN = Long.getLong("logkv.damage.log", 0);
-
-    private static final long OPENED_BEFORE = DamagedStore.openedSoFar();
 
     private final SplittableRandom random = new SplittableRandom(11);
 
@@ -95,14 +94,6 @@ public class DamageTest {
         return StoreAction.write(Change.put(key, value.toString()), durability);
     }
 
-    @AfterAll
-    static void enoughWasDamaged() {
-        long opened = DamagedStore.openedSoFar() - OPENED_BEFORE;
-        System.out.printf(
-                Locale.ROOT, "damaged stores opened: %d, of %d asked for\n", opened, OPENED_MIN);
-        assertThat(opened).isGreaterThanOrEqualTo(OPENED_MIN);
-    }
-
     @Test
     void open_anyByteFlippedBufferedWritesBehind_losesNothingDurable() throws IOException {
         flipEveryByte(bufferedBehind(), 0);
@@ -118,17 +109,22 @@ public class DamageTest {
         flipEveryByte(syncedLast(), 1);
     }
 
-    private void flipEveryByte(DamagedStore store, int lossMax) throws IOException {
+    private static void flipEveryByte(DamagedStore store, int lossMax) {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), seed -> flipBytes(store, lossMax, seed));
+    }
+
+    private static void flipBytes(DamagedStore store, int lossMax, long seed) throws IOException {
+        SplittableRandom bits = new SplittableRandom(seed);
         int refused = 0;
         int cut = 0;
         int opened = 0;
         for (String name : store.logs().keySet()) {
             byte[] content = store.content(name);
-            for (int at = 0; at < content.length; at += STRIDE) {
+            for (int at = Math.floorMod(seed, STRIDE); at < content.length; at += STRIDE) {
                 boolean allBits = at < HEADER_BYTES;
                 for (int bit = 0; bit < (allBits ? 8 : 1); bit++) {
                     byte[] flipped = content.clone();
-                    flipped[at] ^= (byte) (1 << (allBits ? bit : random.nextInt(8)));
+                    flipped[at] ^= (byte) (1 << (allBits ? bit : bits.nextInt(8)));
                     int point = check(store, name, flipped, at, at + 1);
                     if (point < 0) {
                         refused++;
@@ -258,10 +254,17 @@ public class DamageTest {
 
     @Test
     void open_anyFileOfAnyOtherLength_isRefused() throws IOException {
-        for (DamagedStore store : List.of(bufferedBehind(), closed())) {
+        List<DamagedStore> stores = List.of(bufferedBehind(), closed());
+        Seeds.run(0, Budget.startShare(1, SWEEPS), seed -> changeLengths(stores, seed));
+    }
+
+    private static void changeLengths(List<DamagedStore> stores, long seed) throws IOException {
+        for (DamagedStore store : stores) {
             for (String name : store.logs().keySet()) {
                 byte[] content = store.content(name);
-                for (int length = 0; length < content.length + 100; length += STRIDE) {
+                for (int length = Math.floorMod(seed, STRIDE);
+                        length < content.length + 100;
+                        length += STRIDE) {
                     if (length != content.length) {
                         byte[] cut = Arrays.copyOf(content, length);
                         assertRefusedOrBlank(store, name, store.open(store.with(name, cut)));

@@ -45,7 +45,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +59,8 @@ public final class DamagedStore {
 
     private static final long SEED = 5;
 
-    /** The number of corrupt stores that all tests in this JVM have opened. */
-    private static final LongAdder OPENED = new LongAdder();
+    /** Lets thousands of short-lived file systems reuse their memory. */
+    private static final SimulatedFileSystem POOLED = SimulatedFileSystem.inMemory();
 
     /** The outcome of opening a store. */
     sealed interface Outcome {}
@@ -167,11 +166,6 @@ public final class DamagedStore {
         }
     }
 
-    /** Returns the number of corrupt stores opened so far. */
-    static long openedSoFar() {
-        return OPENED.sum();
-    }
-
     /** Returns the offset at which a segment's records end, or 0 for an unused segment. */
     int endOfRecords(String segment) {
         return parts.stream()
@@ -232,7 +226,7 @@ public final class DamagedStore {
      * obsolete segments and tables that were never installed.
      */
     Set<String> needed() throws IOException {
-        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+        try (SimulatedFileSystem fs = POOLED.another()) {
             write(fs, files);
             SimulatedStore store =
                     SimulatedStore.open(fs, options, shape, SEED, new VirtualClock());
@@ -270,8 +264,7 @@ public final class DamagedStore {
      *     before open fails, throws anything but a {@link LogKVException}, or leaks a resource
      */
     Outcome open(SortedMap<String, byte[]> damaged) throws IOException {
-        OPENED.increment();
-        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+        try (SimulatedFileSystem fs = POOLED.another()) {
             write(fs, damaged);
             Outcome outcome = open(fs, damaged);
             fs.assertNothingLeaked();
@@ -291,7 +284,7 @@ public final class DamagedStore {
     /** Verifies a store with the given files, and reports progress to a listener. */
     Verification verify(SortedMap<String, byte[]> damaged, ProgressListener listener)
             throws IOException {
-        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+        try (SimulatedFileSystem fs = POOLED.another()) {
             write(fs, damaged);
             Verification found = SimulatedAdmin.of(fs).verify(PATH, listener);
             assertSame(damaged, filesOf(fs));
@@ -326,7 +319,7 @@ public final class DamagedStore {
      */
     Repaired repair(SortedMap<String, byte[]> damaged, String unreadable) throws IOException {
         Path aside = Path.of("/damaged");
-        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+        try (SimulatedFileSystem fs = POOLED.another()) {
             write(fs, aside, damaged);
             fs.faults()
                     .failFrom(EnumSet.of(FileOperation.READ), unreadable, 1, Faults.Kind.IO_ERROR);
@@ -343,7 +336,7 @@ public final class DamagedStore {
 
     /** Returns the contents of the intact store. */
     SortedMap<String, SortedMap<String, String>> content() throws IOException {
-        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+        try (SimulatedFileSystem fs = POOLED.another()) {
             write(fs, files);
             return read(fs);
         }
@@ -367,9 +360,8 @@ public final class DamagedStore {
      * @throws AssertionError if a later read returns wrong data or misses an entry
      */
     boolean compactsIn(SortedMap<String, byte[]> damaged, String name) throws IOException {
-        OPENED.increment();
         try (QuietLog _ = new QuietLog();
-                SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+                SimulatedFileSystem fs = POOLED.another()) {
             write(fs, damaged);
             SimulatedStore store;
             try {

@@ -1,5 +1,8 @@
 package dev.logkv.tests.corruption;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import dev.logkv.engine.backup.BackupFuzz;
 import dev.logkv.engine.codec.EnvelopeFuzz;
 import dev.logkv.engine.codec.NumberFuzz;
@@ -12,9 +15,9 @@ import dev.logkv.engine.version.ManifestFuzz;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import dev.logkv.testkit.fuzz.JazzerRun;
+import dev.logkv.tests.support.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,13 +42,17 @@ class EngineFuzzTest {
     @ParameterizedTest
     @MethodSource("targets")
     void parse_savedInputsAndMutations_readsOrRefusesAll(FuzzTarget target) {
-        FuzzRun.of(target);
+        if (Effort.selects(target.format())) {
+            Seeds.run(1, Budget.startShare(1, targets().size()), seed -> FuzzRun.of(target, seed));
+        }
     }
 
     @ParameterizedTest
     @MethodSource("targets")
-    @EnabledIfSystemProperty(named = "logkv.fuzz.jazzer", matches = "true")
+    @InSuite("fuzz")
     void parse_whatJazzerFinds_readsOrRefusesAll(FuzzTarget target) throws Exception {
-        JazzerRun.of(target);
+        if (Effort.selects(target.format())) {
+            JazzerRun.of(target, Effort.seed(1), Budget.seconds());
+        }
     }
 }

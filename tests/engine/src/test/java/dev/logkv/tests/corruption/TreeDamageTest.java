@@ -3,6 +3,7 @@ package dev.logkv.tests.corruption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKVException;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.log.SegmentFiles;
@@ -12,6 +13,7 @@ import dev.logkv.tests.corruption.DamagedStore.Opened;
 import dev.logkv.tests.corruption.DamagedStore.Outcome;
 import dev.logkv.tests.corruption.DamagedStore.Refused;
 import dev.logkv.tests.corruption.DamagedStore.Unreadable;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -19,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,24 +32,20 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 public class TreeDamageTest {
 
-    /** The step between the byte offsets and file lengths that are tried. */
-    private static final int STRIDE = Effort.of(13, 1);
+    /** The step between the byte offsets and file lengths that one seed tries. */
+    private static final int STRIDE = 13;
+
+    /** The number of tests that share the budget. */
+    private static final int SWEEPS = 5;
 
     private static final int FOOTER_BYTES = 256;
     private static final int TABLE_HEADER_BYTES = 64;
     private static final int MANIFEST_HEADER_BYTES = 60;
     private static final int SEGMENT_HEADER_BYTES = 96;
     private static final int ZEROS_BYTES = 512;
-    private static final int ZEROS_STEP = 97;
+    private static final int ZEROS_STEP = Effort.of(97, STRIDE);
     private static final byte[] ZEROS = new byte[ZEROS_BYTES];
     private static final int SECTOR_BYTES = 512;
-
-    /** The minimum number of corrupt stores that the class must open; 0 if only some tests run. */
-    private static final long OPENED_MIN = Long.getLong("logkv.damage.tables", 0);
-
-    private static final long OPENED_BEFORE = DamagedStore.openedSoFar();
-
-    private final SplittableRandom random = new SplittableRandom(12);
 
     private static List<DamagedStore> stores() throws IOException {
         List<DamagedStore> stores =
@@ -58,7 +55,7 @@ public class TreeDamageTest {
                                 SmallTrees.merged(),
                                 SmallTrees.separated(),
                                 SmallTrees.compressed()));
-        for (int seed = 10; OPENED_MIN > 0 && seed < 14; seed++) {
+        for (int seed = 10; seed < Effort.of(10, 14); seed++) {
             stores.add(SmallTrees.merged(seed));
         }
         return stores;
@@ -82,23 +79,20 @@ public class TreeDamageTest {
         return names.getFirst();
     }
 
-    @AfterAll
-    static void enoughWasDamaged() {
-        long opened = DamagedStore.openedSoFar() - OPENED_BEFORE;
-        System.out.printf(
-                Locale.ROOT, "damaged stores opened: %d, of %d asked for\n", opened, OPENED_MIN);
-        assertThat(opened).isGreaterThanOrEqualTo(OPENED_MIN);
+    @Test
+    void read_anyByteOfAnyTableFlipped_isRightOrNamesTheTable() {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), TreeDamageTest::flipTables);
     }
 
-    @Test
-    public void read_anyByteOfAnyTableFlipped_isRightOrNamesTheTable() throws IOException {
+    public static void flipTables(long seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(12 + seed);
         int refused = 0;
         int unreadable = 0;
         int harmless = 0;
         for (DamagedStore store : stores()) {
             for (String name : tables(store)) {
                 byte[] content = store.content(name);
-                for (int at = 0; at < content.length; at += STRIDE) {
+                for (int at = Math.floorMod(seed, STRIDE); at < content.length; at += STRIDE) {
                     byte[] flipped = content.clone();
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     boolean atEnds = at < TABLE_HEADER_BYTES || at >= content.length - FOOTER_BYTES;
@@ -149,7 +143,12 @@ public class TreeDamageTest {
     }
 
     @Test
-    public void read_anyByteOfAnyValueFlipped_isRightOrNamesTheSegment() throws IOException {
+    void read_anyByteOfAnyValueFlipped_isRightOrNamesTheSegment() {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), TreeDamageTest::flipValues);
+    }
+
+    public static void flipValues(long seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(12 + seed);
         DamagedStore store = SmallTrees.separated();
         int refused = 0;
         int unreadable = 0;
@@ -157,7 +156,9 @@ public class TreeDamageTest {
         assertThat(store.values()).anyMatch(name -> SegmentFiles.number(name).isPresent());
         for (String name : store.values()) {
             byte[] content = store.content(name);
-            for (int at = 0; at < content.length; at += STRIDE + random.nextInt(3)) {
+            for (int at = Math.floorMod(seed, STRIDE);
+                    at < content.length;
+                    at += STRIDE + random.nextInt(3)) {
                 byte[] flipped = content.clone();
                 flipped[at] ^= (byte) (1 << random.nextInt(8));
                 switch (outcome(store, name, flipped)) {
@@ -200,14 +201,19 @@ public class TreeDamageTest {
     }
 
     @Test
-    void open_anyFileOfAnyOtherLength_isRefused() throws IOException {
+    void open_anyFileOfAnyOtherLength_isRefused() {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), TreeDamageTest::changeLengths);
+    }
+
+    private static void changeLengths(long seed) throws IOException {
+
         for (DamagedStore store : stores()) {
             List<String> names = new ArrayList<>(tables(store));
             names.add(manifest(store));
             names.addAll(store.values());
             for (String name : names) {
                 byte[] content = store.content(name);
-                for (int length = 0;
+                for (int length = Math.floorMod(seed, STRIDE);
                         length < content.length + 100;
                         length += lengthStep(content, length)) {
                     if (length != content.length) {
@@ -219,16 +225,13 @@ public class TreeDamageTest {
         }
     }
 
-    /**
-     * Returns the step to the next file length to try. It is larger within a run of zeros, unless
-     * {@code logkv.damage.tables} is set.
-     */
+    /** Returns the step to the next file length to try. It is larger within a run of zeros. */
     private static int lengthStep(byte[] content, int length) {
         int zeros = Math.min(content.length, length + ZEROS_BYTES);
         boolean isInZeros =
                 length < zeros
                         && Arrays.mismatch(content, length, zeros, ZEROS, 0, zeros - length) < 0;
-        return isInZeros && OPENED_MIN == 0 ? ZEROS_STEP : STRIDE;
+        return isInZeros ? ZEROS_STEP : STRIDE;
     }
 
     private static void assertRefused(DamagedStore store, String name, byte[] content, String what)
@@ -267,7 +270,12 @@ public class TreeDamageTest {
      * deleted, open reports them as missing; the store never opens without their data.
      */
     @Test
-    public void open_anyByteOfTheManifestFlipped_isRefusedOrHarmless() throws IOException {
+    void open_anyByteOfTheManifestFlipped_isRefusedOrHarmless() {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), TreeDamageTest::flipManifests);
+    }
+
+    public static void flipManifests(long seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(12 + seed);
         int refused = 0;
         int missed = 0;
         int opened = 0;
@@ -278,7 +286,9 @@ public class TreeDamageTest {
             while (content[end - 1] == 0) {
                 end--;
             }
-            for (int at = 0; at < Math.min(end + 1_000, content.length); at += STRIDE) {
+            for (int at = Math.floorMod(seed, STRIDE);
+                    at < Math.min(end + 1_000, content.length);
+                    at += STRIDE) {
                 byte[] flipped = content.clone();
                 flipped[at] ^= (byte) (1 << random.nextInt(8));
                 switch (store.open(store.with(name, flipped))) {
@@ -356,12 +366,19 @@ public class TreeDamageTest {
 
     /** A compaction that hits corruption keeps its inputs, so intact data stays readable. */
     @Test
-    void compact_damagedTable_failsAndKeepsTheRest() throws IOException {
+    void compact_damagedTable_failsAndKeepsTheRest() {
+        Seeds.run(0, Budget.startShare(1, SWEEPS), TreeDamageTest::compactFlippedTables);
+    }
+
+    private static void compactFlippedTables(long seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(12 + seed);
         int failed = 0;
         for (DamagedStore store : stores()) {
             for (String name : tables(store)) {
                 byte[] content = store.content(name);
-                for (int at = 0; at < content.length; at += 1 + random.nextInt(60)) {
+                for (int at = Math.floorMod(seed, STRIDE);
+                        at < content.length;
+                        at += 1 + random.nextInt(60)) {
                     byte[] flipped = content.clone();
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     failed += store.compactsIn(store.with(name, flipped), name) ? 0 : 1;

@@ -3,6 +3,7 @@ package dev.logkv.tests.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.CrashWorkload;
@@ -13,6 +14,7 @@ import dev.logkv.tests.seeded.PatchedEngine;
 import dev.logkv.tests.seeded.SeededBug;
 import dev.logkv.tests.seeded.SeededBugs;
 import dev.logkv.tests.support.SeededCases;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,17 +38,13 @@ import org.junit.jupiter.api.io.TempDir;
  * child's output must also match the simulation of the same seed, line by line.
  */
 @Tag("slow")
+@Tag("core")
 class CallKillTest {
 
-    private static final long SEED = Long.getLong("logkv.calls.seed", 1);
+    private static final long SEED = 1;
 
     /** Kills at one call in this many, so that a default run starts only a few JVMs. */
-    private static final int STRIDE = Integer.getInteger("logkv.calls.stride", Effort.of(80, 32));
-
-    private static final String MERGES = "merges down the levels";
-
-    /** The name of the workload to run, or empty for all. */
-    private static final String ONLY = System.getProperty("logkv.calls.workload", MERGES);
+    private static final int STRIDE = Effort.of(80, 32);
 
     private static final List<String> OPTIONS = List.of("-XX:-UsePerfData");
 
@@ -65,27 +63,22 @@ class CallKillTest {
     }
 
     @Test
-    @Tag("long")
-    void kill_atTheNthCall_losesNothingThatWasAcknowledged() throws IOException {
+    void kill_atTheNthCall_losesNothingThatWasAcknowledged() {
+        Seeds.run(SEED, Budget.start(1), this::sweep);
+
+        System.out.printf(Locale.ROOT, "JVMs killed at a call: %s\n", kills);
+        assertThat(kills).isNotEmpty();
+    }
+
+    private void sweep(long seed) throws IOException {
+        SimulatedRun rehearsal = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
+        List<Call> calls = doToTheEnd(rehearsal);
         List<Plan> plans = new ArrayList<>();
-        SplittableRandom random = new SplittableRandom(SEED);
-        int calls = 0;
-        for (CrashWorkload workload : CrashWorkloads.all(SEED)) {
-            if (ONLY.isEmpty() || ONLY.equals(workload.name())) {
-                SimulatedRun rehearsal = SimulatedRun.of(workload);
-                List<Call> all = doToTheEnd(rehearsal);
-                calls += all.size();
-                for (int n = random.nextInt(STRIDE); n < all.size(); n += STRIDE) {
-                    plans.add(new Plan(rehearsal, all.get(n), n));
-                }
-            }
+        int first = new SplittableRandom(seed).nextInt(Math.min(STRIDE, calls.size()));
+        for (int n = first; n < calls.size(); n += STRIDE) {
+            plans.add(new Plan(rehearsal, calls.get(n), n));
         }
         SeededCases.of(_ -> plans).run(started -> started >= plans.size(), this::kill);
-        System.out.printf(
-                Locale.ROOT, "JVMs killed at a call: %d of %d %s\n", plans.size(), calls, kills);
-        assertThat(kills.values().stream().mapToInt(Integer::intValue).sum())
-                .isEqualTo(plans.size())
-                .isPositive();
     }
 
     @Test
@@ -93,7 +86,8 @@ class CallKillTest {
     void kill_writerThatDeletesTablesTooEarly_isNoticed() throws IOException {
         SeededBug bug = SeededBugs.named("merged tables are deleted before the edit is durable");
         classPath = PatchedEngine.classPathWith(bug, directory.resolve("patched"));
-        SimulatedRun rehearsal = SimulatedRun.of(CrashWorkloads.named(MERGES, SEED));
+        SimulatedRun rehearsal =
+                SimulatedRun.of(CrashWorkloads.named(SelectedWorkloads.MERGES, SEED));
         List<Call> calls = doToTheEnd(rehearsal);
         int deleted = 0;
         while (!calls.get(deleted).name().startsWith("unlink")
@@ -112,13 +106,13 @@ class CallKillTest {
         try (DiskLocation location = newGround()) {
             List<String> lines = write(rehearsal.workload(), location, CallTrace.counting(log));
             assertThat(lines).hasSameSizeAs(rehearsal.lines());
-            rehearsal.judgeDeath(lines, location, SEED);
+            rehearsal.judgeDeath(lines, location, rehearsal.workload().seed());
         }
         List<Call> calls = CallTrace.read(log);
         System.out.printf(
                 Locale.ROOT,
                 "calls of seed %d, %-32s %5d\n",
-                SEED,
+                rehearsal.workload().seed(),
                 rehearsal.workload().name(),
                 calls.size());
         return calls;
@@ -139,7 +133,7 @@ class CallKillTest {
             Files.delete(log);
         } catch (RuntimeException | AssertionError | IOException e) {
             throw new AssertionError(
-                    "workload '%s', seed %s, killed at call %s (again with a stride of 1), %s: %s"
+                    "workload '%s', seed %s, killed at call %s, %s: %s"
                             .formatted(
                                     workload.name(),
                                     workload.seed(),

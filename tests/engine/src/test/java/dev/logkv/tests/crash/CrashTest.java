@@ -2,18 +2,17 @@ package dev.logkv.tests.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashFailure;
 import dev.logkv.testkit.CrashRun;
 import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.Shrinker;
 import dev.logkv.tests.support.SeededCases;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,22 +22,21 @@ import org.junit.jupiter.api.Test;
  * checks the durability guarantees.
  */
 @Tag("slow")
+@Tag("core")
 class CrashTest {
 
-    private static final long FIRST_SEED = Long.getLong("logkv.crash.seed", 1);
+    private static final long FIRST_SEED = Effort.seed(1);
 
     /** The minimum number of images to check. Every workload runs with at least one seed. */
-    private static final long IMAGES_MIN = Long.getLong("logkv.crash.images", 750);
+    private static final long IMAGES_MIN = 750;
 
     /** The minimum number of those images that come from crashes during recovery. */
-    private static final long RECOVERIES_MIN = Long.getLong("logkv.crash.recoveries", 350);
+    private static final long RECOVERIES_MIN = 350;
 
-    /** One in this many of a workload's images is checked. */
-    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 47);
+    /** One in this many of a workload's images is checked; all, if it was selected by name. */
+    private static final int ONE_IN = Effort.only() == null ? Effort.of(47, 11) : 1;
 
-    private static final int SHRINK_ATTEMPTS_MAX = Integer.getInteger("logkv.crash.shrink", 60);
-
-    private static final @Nullable String ONLY = System.getProperty("logkv.crash.workload");
+    private static final int SHRINK_ATTEMPTS_MAX = 60;
 
     private final LongAdder images = new LongAdder();
     private final LongAdder contents = new LongAdder();
@@ -46,9 +44,9 @@ class CrashTest {
 
     @Test
     void recovery_fromEveryCrashImage_keepsThePromises() {
-        int workloads = workloads(0).size();
-        SeededCases.of(CrashTest::workloads)
-                .run(done -> ONLY == null ? done >= workloads && isEnough() : done > 0, this::look);
+        Budget budget = Budget.start(SelectedWorkloads.allOf(FIRST_SEED).size());
+        SeededCases.of(round -> SelectedWorkloads.allOf(FIRST_SEED + round))
+                .run(done -> !budget.allows(done) && isEnough(), this::look);
         System.out.printf(
                 Locale.ROOT,
                 "crash images: %d, of %d asked for (%d contents); %d of recoveries, of %d\n",
@@ -57,17 +55,12 @@ class CrashTest {
                 contents.sum(),
                 recoveries.sum(),
                 RECOVERIES_MIN);
-        assertThat(ONLY != null || isEnough()).isTrue();
-    }
-
-    private static List<CrashWorkload> workloads(long seed) {
-        return CrashWorkloads.all(FIRST_SEED + seed).stream()
-                .filter(workload -> ONLY == null || ONLY.equals(workload.name()))
-                .toList();
+        assertThat(isEnough()).isTrue();
     }
 
     private boolean isEnough() {
-        return images.sum() >= IMAGES_MIN && recoveries.sum() >= RECOVERIES_MIN;
+        return Effort.only() != null
+                || (images.sum() >= IMAGES_MIN && recoveries.sum() >= RECOVERIES_MIN);
     }
 
     private void look(CrashWorkload workload) {
@@ -89,16 +82,14 @@ class CrashTest {
 
     private static CrashRun.Counts run(CrashWorkload workload) {
         try {
-            return CrashRun.of(workload, StoreAccess::submit, ONE_IN);
+            return CrashRun.of(workload, StoreAccess::submit, ONE_IN, 0);
         } catch (CrashFailure e) {
             throw shrunk(workload, e);
         }
     }
 
     private static CrashFailure shrunk(CrashWorkload workload, CrashFailure found) {
-        if (System.getProperty("logkv.crash.image") != null) {
-            return found;
-        }
+
         AtomicReference<CrashFailure> last = new AtomicReference<>(found);
         new Shrinker(SHRINK_ATTEMPTS_MAX)
                 .shrink(

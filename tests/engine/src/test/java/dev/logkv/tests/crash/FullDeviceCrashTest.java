@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
+import dev.logkv.build.Budget;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashImage;
@@ -17,6 +18,7 @@ import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
 import dev.logkv.testkit.TreeWorkloads;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -31,12 +33,11 @@ import org.junit.jupiter.api.Test;
  * must survive, whichever files the store deleted to free space.
  */
 @Tag("slow")
+@Tag("core")
 class FullDeviceCrashTest {
 
-    private static final long SEED = Long.getLong("logkv.crash.seed", 1);
-
     /** The process dies at one in this many manifest operations. */
-    private static final int ONE_IN = Integer.getInteger("logkv.crash.oneIn", 32);
+    private static final int ONE_IN = 32;
 
     private static final int IMAGES_MAX = 4;
     private static final long PLENTY = 1 << 30;
@@ -46,16 +47,15 @@ class FullDeviceCrashTest {
     private int images;
 
     @Test
-    @Tag("long")
     void open_onAFullDevice_keepsWhatItFindsWhenThePowerFails() {
-        TreeWorkloads.all(SEED).forEach(this::run);
+        Seeds.run(1, Budget.start(1), seed -> TreeWorkloads.all(seed).forEach(this::run));
         System.out.printf(
                 Locale.ROOT,
                 "full devices: %d opened, %d with something to delete, %d crashes\n",
                 opened,
                 relieved,
                 images);
-        assertThat(relieved).isPositive();
+        assertThat(Seeds.areFixed() ? relieved : opened).isPositive();
     }
 
     private void run(CrashWorkload workload) {

@@ -3,6 +3,7 @@ package dev.logkv.tests.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
@@ -11,6 +12,7 @@ import dev.logkv.testkit.StoreLocation;
 import dev.logkv.tests.seeded.PatchedEngine;
 import dev.logkv.tests.seeded.SeededBug;
 import dev.logkv.tests.seeded.SeededBugs;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,16 +37,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  * afterwards or at the end. The simulation's crash oracle checks the surviving files. This tests
  * the simulation's assumptions about the page cache and the writeback of memory mappings.
  */
+@Tag("slow")
+@Tag("core")
 class PowerLossTest {
 
-    private static final long SEED = Long.getLong("logkv.power.seed", 1);
+    private static final long SEED = 1;
 
     /** Injects a fault at one change or sync in this many. */
-    private static final int STRIDE = Integer.getInteger("logkv.power.stride", 16);
-
-    /** The name of the workload to run, or empty for all. */
-    private static final String ONLY =
-            System.getProperty("logkv.power.workload", "merges down the levels");
+    private static final int STRIDE = 16;
 
     /** A change number that no workload reaches. */
     private static final int NEVER = Integer.MAX_VALUE;
@@ -58,12 +59,13 @@ class PowerLossTest {
         try (LossyDevice device = LossyDevice.mount(directory.resolve("mount"));
                 ChildJvm writer = ChildJvm.start(WorkloadWriter.class, List.of())) {
             Set<LossyDisk.Fault> all = EnumSet.allOf(LossyDisk.Fault.class);
-            for (CrashWorkload workload : CrashWorkloads.all(SEED)) {
-                if (ONLY.isEmpty() || ONLY.equals(workload.name())) {
-                    SimulatedRun rehearsal = SimulatedRun.of(workload);
-                    sweep(device, writer, rehearsal, all, STRIDE);
-                }
-            }
+            Seeds.run(
+                    SEED,
+                    Budget.start(1),
+                    seed -> {
+                        SimulatedRun rehearsal = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
+                        sweep(device, writer, rehearsal, all, STRIDE);
+                    });
         }
         System.out.printf(Locale.ROOT, "real file systems that lost power, by fault: %s\n", faults);
         assertThat(faults).containsOnlyKeys(LossyDisk.Fault.values());
@@ -98,19 +100,20 @@ class PowerLossTest {
             Set<LossyDisk.Fault> kinds,
             int stride)
             throws IOException {
+        long seed = rehearsal.workload().seed();
         LossyDevice.Counts all = run(device, writer, rehearsal, LossyDisk.Fault.POWER, NEVER, 0);
         System.out.printf(
                 Locale.ROOT,
                 "power losses, seed %d, %-32s %5d changes, %4d syncs\n",
-                SEED,
+                seed,
                 rehearsal.workload().name(),
                 all.changes(),
                 all.syncs());
         for (LossyDisk.Fault fault : kinds) {
-            SplittableRandom random = new SplittableRandom(SEED);
+            SplittableRandom random = new SplittableRandom(seed);
             int count = fault.isOfSync() ? all.syncs() : all.changes();
-            for (int n = random.nextInt(1, 1 + stride); n <= count; n += stride) {
-                for (long survivors : List.of(0L, SEED + n)) {
+            for (int n = random.nextInt(1, 1 + Math.min(stride, count)); n <= count; n += stride) {
+                for (long survivors : List.of(0L, seed + n)) {
                     LossyDevice.Counts counts = run(device, writer, rehearsal, fault, n, survivors);
                     assertThat(fault.isOfSync() ? counts.syncs() : counts.changes())
                             .as("changes or syncs until the fault")
@@ -143,7 +146,7 @@ class PowerLossTest {
             return counts;
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "workload '%s', seed %s, %s %s, survivors %s (again with a stride of 1): %s"
+                    "workload '%s', seed %s, %s %s, survivors %s: %s"
                             .formatted(
                                     workload.name(),
                                     workload.seed(),

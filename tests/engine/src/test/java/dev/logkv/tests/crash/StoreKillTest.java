@@ -7,8 +7,10 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,15 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged write or during recovery. Every acknowledged write must survive, whatever its
  * durability. Beyond those, only each thread's one write in progress may appear, and only
  * atomically.
- *
- * <p>{@code logkv.kill.count} sets the number of kills, and {@code logkv.kill.seed} seeds their
- * timing.
  */
 @Tag("slow")
+@Tag("core")
 class StoreKillTest {
 
-    private static final int KILLS = Integer.getInteger("logkv.kill.count", Effort.of(6, 15));
-    private static final long SEED = Long.getLong("logkv.kill.seed", 1);
+    private static final int KILLS = Effort.of(6, 15);
+    private static final long SEED = Effort.seed(1);
 
     /** A new store is started after this many kills, to keep recovery short. */
     private static final int KILLS_PER_STORE = 10;
@@ -48,23 +48,26 @@ class StoreKillTest {
     void kill_atAnyMoment_losesNothingThatWasAcknowledged() throws IOException {
         int acknowledged = 0;
         int duringRecovery = 0;
-        for (int kill = 0; kill < KILLS; ) {
+        Budget budget = Budget.start(KILLS);
+        for (int kill = 0; budget.allows(kill); ) {
             long seed = SEED + kill;
             SplittableRandom random = new SplittableRandom(seed);
             Victim victim = new Victim(directory.resolve("store-" + kill), seed, random);
-            int end = Math.min(KILLS, kill + KILLS_PER_STORE);
-            for (; kill < end; kill++) {
+            for (int end = kill + KILLS_PER_STORE; kill < end && budget.allows(kill); kill++) {
                 if (random.nextInt(4) == 0) {
                     victim.killWhileOpening(random.nextInt(3_000_000));
                     duringRecovery++;
                 } else {
                     victim.killAfter(random.nextInt(1, 600));
                 }
-                acknowledged += victim.check("seed " + seed + ", kill " + kill);
+                acknowledged +=
+                        victim.check("-Dlogkv.seed=" + seed + ", kill " + kill % KILLS_PER_STORE);
             }
         }
-        assertThat(acknowledged).isGreaterThan(KILLS * 50);
-        assertThat(duringRecovery).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(acknowledged).isGreaterThan(KILLS * 50);
+            assertThat(duringRecovery).isPositive();
+        }
     }
 
     /** A store whose process is killed repeatedly, with the model of its expected contents. */

@@ -2,8 +2,12 @@ package dev.logkv.tests.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class FailingPagesTest {
-
-    private static final long SEED = Long.getLong("logkv.pages.seed", 1);
-    private static final int STORES = Integer.getInteger("logkv.pages.stores", 1);
 
     /** JVM options that compile the read path early and synchronously. */
     private static final List<String> COMPILED =
@@ -40,8 +41,11 @@ class FailingPagesTest {
     @ParameterizedTest
     @CsvSource({"-XX:TieredStopAtLevel=1, LZ4", "-XX:TieredStopAtLevel=4, NONE"})
     @Tag("long")
-    void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler, String compression)
-            throws IOException {
+    void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler, String compression) {
+        Seeds.run(1, Budget.startShare(1, 2), seed -> read(compiler, compression, seed));
+    }
+
+    private void read(String compiler, String compression, long seed) throws IOException {
         List<String> options = new ArrayList<>(COMPILED);
         options.add(compiler);
         options.add("-XX:ErrorFile=" + directory.resolve("crash.log"));
@@ -49,18 +53,17 @@ class FailingPagesTest {
                 ChildJvm.start(
                         FailingPages.class,
                         options,
-                        directory.toString(),
-                        String.valueOf(SEED),
-                        String.valueOf(STORES),
+                        Files.createDirectory(directory.resolve("seed-" + seed)).toString(),
+                        String.valueOf(seed),
+                        String.valueOf(Effort.of(1, 4)),
                         compression)) {
             List<String> lines = child.limited(child::lines);
 
             assertThat(child.exitCode()).as("%s", lines).isZero();
-            assertThat(lines)
-                    .singleElement()
-                    .asString()
-                    .matches("failed \\[[1-9].*")
-                    .doesNotContain(" 0");
+            assertThat(lines).singleElement().asString().startsWith("failed [");
+            if (Seeds.areFixed()) {
+                assertThat(lines.getFirst()).matches("failed \\[[1-9].*").doesNotContain(" 0");
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.tests.fault;
 
+import dev.logkv.build.Effort;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.Faults;
 import java.util.ArrayList;
@@ -14,16 +15,17 @@ import java.util.SplittableRandom;
 public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEver) {
 
     /**
-     * Tries one call in this many on average, and different ones in each sweep; 1 tries all. The
-     * workload that only creates a store always uses 1, since every workload starts that way.
+     * Tries one call in this many on average, and different ones in each sweep; all, in a workload
+     * that was selected by name. The workload that only creates a store always uses 1, since every
+     * workload starts that way.
      */
-    private static final int STRIDE = Integer.getInteger("logkv.fault.stride", 401);
+    private static final int STRIDE = Effort.only() == null ? 401 : 1;
 
     /** Far more calls than any workload makes; a guard against an endless sweep. */
     private static final int CALLS_MAX = 10_000;
 
     /** Returns a workload's sweeps: each kind of fault, both transient and permanent. */
-    public static List<FaultSweep> allOf(CrashWorkload workload) {
+    static List<FaultSweep> allOf(CrashWorkload workload) {
         List<FaultSweep> all = new ArrayList<>();
         for (Faults.Kind kind : Faults.Kind.values()) {
             all.add(new FaultSweep(workload, kind, false));
@@ -32,17 +34,9 @@ public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEv
         return all;
     }
 
-    /** Runs the sweep with the default stride, and returns the number of runs. */
+    /** Runs the sweep, and returns the number of runs. */
     int run() {
-        return run(workload.actions().isEmpty() ? 1 : STRIDE);
-    }
-
-    /**
-     * Fails one call in {@code stride} on average, and returns the number of runs.
-     *
-     * @param stride 1 for every call
-     */
-    public int run(int stride) {
+        int stride = workload.actions().isEmpty() ? 1 : STRIDE;
         SplittableRandom random =
                 new SplittableRandom(
                         Objects.hash(workload.name(), workload.seed(), kind.name(), forEver));
@@ -58,19 +52,20 @@ public record FaultSweep(CrashWorkload workload, Faults.Kind kind, boolean forEv
         throw new AssertionError("the sweep does not end");
     }
 
-    private boolean happens(int nth) {
+    /** Runs the workload with a fault at its n-th call, and returns whether it has that many. */
+    public boolean happens(int nth) {
         try {
             return new FaultRun(workload).withFault(nth, kind, forEver);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "workload '%s', seed %s, call %s fails %s with %s: %s"
+                    "call %s fails %s with %s: %s\nagain with '-Dlogkv.only=%s' -Dlogkv.seed=%s"
                             .formatted(
-                                    workload.name(),
-                                    workload.seed(),
                                     nth,
                                     forEver ? "and all later ones" : "once",
                                     kind,
-                                    e.getMessage()),
+                                    e.getMessage(),
+                                    workload.name(),
+                                    workload.seed()),
                     e);
         }
     }

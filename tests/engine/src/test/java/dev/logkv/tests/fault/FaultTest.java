@@ -8,10 +8,11 @@ import dev.logkv.Durability;
 import dev.logkv.Event;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Change;
-import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.History;
@@ -21,6 +22,7 @@ import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreAction;
 import dev.logkv.testkit.StoreDriver;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.crash.SelectedWorkloads;
 import dev.logkv.tests.support.QuietLog;
 import dev.logkv.tests.support.SeededCases;
 import java.lang.foreign.Arena;
@@ -30,7 +32,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,14 +41,13 @@ import org.junit.jupiter.api.Test;
  * workloads in turn. No acknowledged write may be lost.
  */
 @Tag("slow")
+@Tag("core")
 class FaultTest {
 
-    private static final long FIRST_SEED = Long.getLong("logkv.fault.seed", 3);
+    private static final long FIRST_SEED = Effort.seed(3);
 
     /** The minimum number of faults to inject. Every workload is swept at least once. */
-    private static final long FAULTS_MIN = Long.getLong("logkv.fault.count", 50);
-
-    private static final @Nullable String ONLY = System.getProperty("logkv.crash.workload");
+    private static final long FAULTS_MIN = Effort.only() == null ? 50 : 1;
 
     private final QuietLog quiet = new QuietLog();
 
@@ -57,8 +57,7 @@ class FaultTest {
     }
 
     private static List<FaultSweep> sweeps(long seed) {
-        return CrashWorkloads.all(FIRST_SEED + seed).stream()
-                .filter(workload -> ONLY == null || ONLY.equals(workload.name()))
+        return SelectedWorkloads.allOf(FIRST_SEED + seed).stream()
                 .flatMap(workload -> FaultSweep.allOf(workload).stream())
                 .toList();
     }
@@ -66,14 +65,14 @@ class FaultTest {
     @Test
     void anyCallFails_nothingAcknowledgedIsLost() {
         LongAdder runs = new LongAdder();
-        int sweeps = sweeps(0).size();
+        Budget budget = Budget.start(sweeps(0).size());
         SeededCases.of(FaultTest::sweeps)
                 .run(
-                        done -> done >= sweeps && (ONLY != null || runs.sum() >= FAULTS_MIN),
+                        done -> !budget.allows(done) && runs.sum() >= FAULTS_MIN,
                         sweep -> runs.add(sweep.run()));
         System.out.printf(
                 Locale.ROOT, "faults injected: %d runs, of %d asked for\n", runs.sum(), FAULTS_MIN);
-        assertThat(ONLY != null || runs.sum() >= FAULTS_MIN).isTrue();
+        assertThat(runs.sum()).isGreaterThanOrEqualTo(FAULTS_MIN);
     }
 
     /** The group's first writes are already in the log when a later one fails. */
@@ -93,7 +92,7 @@ class FaultTest {
                             history,
                             options,
                             TreeShape.of(options.tableBytes()),
-                            FIRST_SEED,
+                            3,
                             new VirtualClock(),
                             Arena::allocate,
                             StoreAccess::submit);
@@ -130,7 +129,7 @@ class FaultTest {
         byte[] value = new byte[1_000];
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             long empty = fs.freeBytes();
-            SimulatedStore store = SimulatedStore.open(fs, options, FIRST_SEED, new VirtualClock());
+            SimulatedStore store = SimulatedStore.open(fs, options, 3, new VirtualClock());
             long used = empty - fs.freeBytes();
             fs.limit(used + 26 * Options.SEGMENT_BYTES_MIN);
             // Flushes reclaim space, so disable them to know exactly how much fits.

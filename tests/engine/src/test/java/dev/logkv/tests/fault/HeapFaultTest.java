@@ -1,8 +1,8 @@
 package dev.logkv.tests.fault;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.logkv.build.Budget;
 import dev.logkv.tests.seeded.PatchedEngine;
+import dev.logkv.tests.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,15 +12,20 @@ import org.junit.jupiter.api.Test;
  * the store correct or read-only, and correct after reopening. No caller may hang.
  */
 @Tag("slow")
+@Tag("core")
 class HeapFaultTest {
 
     @Test
-    @Tag("long")
     void heapRunsOut_anywhereInAWrite_nothingIsLostAndNobodyWaits() {
-        Throwable found = PatchedEngine.withHeapFaults().run("heap");
-        if (found != null) {
-            throw new AssertionError(found.getMessage(), found);
-        }
-        assertThat(found).isNull();
+        PatchedEngine engine = PatchedEngine.withHeapFaults();
+        Seeds.run(
+                0,
+                Budget.start(1),
+                seed -> {
+                    Throwable found = engine.run("heap " + seed, 0);
+                    if (found != null) {
+                        throw new AssertionError(found.getMessage(), found);
+                    }
+                });
     }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * permanent failure makes the store read-only, with the reason.
  */
 @Tag("slow")
+@Tag("core")
 class IndexFaultTest {
 
     private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes(true);

@@ -2,8 +2,10 @@ package dev.logkv.tests.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.support.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -11,24 +13,28 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link OperatorYear} for consecutive seeds; the odd ones turn compression on and off. */
 @Tag("slow")
+@Tag("core")
 class OperatorYearTest {
 
-    private static final long FIRST_SEED = Long.getLong("logkv.year.seed", 1);
-    private static final int SEEDS = Integer.getInteger("logkv.year.seeds", 1);
-    private static final int DAYS =
-            Integer.getInteger("logkv.year.days", Effort.of(120, OperatorYear.DAYS));
+    private static final int DAYS = Effort.of(120, OperatorYear.DAYS);
 
     @Test
     void year_anyMixOfIncidents_givesTheModelsAnswerOrADocumentedError() {
         Map<String, Integer> outcomes = new TreeMap<>();
         try (QuietLog _ = new QuietLog()) {
-            for (int i = 0; i < SEEDS; i++) {
-                long seed = FIRST_SEED + i;
-                OperatorYear.run(seed, DAYS, seed % 2 != 0, false)
-                        .forEach((outcome, count) -> outcomes.merge(outcome, count, Integer::sum));
-            }
+            Seeds.run(
+                    1,
+                    Budget.startShare(1, 2),
+                    seed ->
+                            OperatorYear.run(seed, DAYS, seed % 2 != 0, false)
+                                    .forEach(
+                                            (outcome, count) ->
+                                                    outcomes.merge(outcome, count, Integer::sum)));
         }
-        System.out.println("operator years: " + SEEDS + " " + outcomes);
+        System.out.println("operator years: " + outcomes);
+        if (!Seeds.areFixed()) {
+            return;
+        }
         assertThat(outcomes)
                 .containsKeys(
                         "time restored",
@@ -49,18 +55,17 @@ class OperatorYearTest {
     @Tag("long")
     void year_inAFaultyObjectStore_hasIntactBackupsAtEveryRequest() {
         try (QuietLog _ = new QuietLog()) {
-            for (int i = 0; i < SEEDS; i++) {
-                Map<String, Integer> outcomes =
-                        OperatorYear.run(
-                                FIRST_SEED + i,
-                                Integer.getInteger(
-                                        "logkv.year.days", Effort.of(90, OperatorYear.DAYS)),
-                                false,
-                                true);
-                System.out.println("operator year in an object store: " + outcomes);
-                assertThat(outcomes)
-                        .containsKeys("kill checked", "request failed", "time restored");
-            }
+            Seeds.run(1, Budget.startShare(1, 2), OperatorYearTest::runInAnObjectStore);
+        }
+    }
+
+    private static void runInAnObjectStore(long seed) {
+        Map<String, Integer> outcomes =
+                OperatorYear.run(seed, Effort.of(90, OperatorYear.DAYS), false, true);
+        System.out.println("operator year in an object store: " + outcomes);
+        assertThat(outcomes).containsKey("kill checked");
+        if (Seeds.areFixed()) {
+            assertThat(outcomes).containsKeys("request failed", "time restored");
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.tests.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.DeleteHeavyOperations;
 import dev.logkv.testkit.DiskEnvironment;
@@ -12,15 +13,11 @@ import dev.logkv.testkit.OperationStream;
 import dev.logkv.testkit.RandomOperations;
 import dev.logkv.testkit.Shrinker;
 import dev.logkv.testkit.SimulatedEnvironment;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -31,24 +28,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the whole API with {@code ModelStore}, an in-memory model, under random operations. Each
  * stream of operations runs under every option set on the simulated file system, and one stream
  * also runs on the real disk.
- *
- * <p>System properties: {@code logkv.model.operations} is the total number of operations, {@code
- * logkv.model.deleteHeavy} the number of delete-heavy streams, and {@code logkv.model.seed} the
- * first seed. A failure prints the two properties that reproduce it: {@code logkv.model.seed} and
- * {@code logkv.model.numbers}, the numbers of the operations to run.
  */
 @Tag("slow")
+@Tag("core")
 class StoreModelTest {
 
-    private static final long SEED = Long.getLong("logkv.model.seed", 20_260_101L);
-    private static final int OPERATIONS =
-            Integer.getInteger("logkv.model.operations", Effort.of(6_000, 20_000));
+    private static final long SEED = 20_260_101L;
 
     /** Long enough for hundreds of small segments, short enough that a store stays small. */
     private static final int STREAM = Effort.of(1_200, 3_000);
-
-    private static final int DELETE_HEAVY_STREAMS =
-            Integer.getInteger("logkv.model.deleteHeavy", Effort.of(1, 2));
 
     private static final int DISK_OPERATIONS = Effort.of(600, 4_000);
 
@@ -58,18 +46,15 @@ class StoreModelTest {
     private static final List<ModelOptions> SETS = ModelOptions.sets();
 
     @Test
-    void randomOperations_underEveryOptionSet_equalTheModelAndEachOther() throws Exception {
-        int streams = Math.ceilDiv(OPERATIONS, STREAM * SETS.size());
-        runStreams(streams, STREAM, StoreModelTest::runAll);
-        assertThat((long) streams * STREAM * SETS.size()).isGreaterThanOrEqualTo(OPERATIONS);
+    void randomOperations_underEveryOptionSet_equalTheModelAndEachOther() {
+        runStreams(STREAM, StoreModelTest::runAll);
     }
 
     /** Each stream runs under one set of options, which its seed selects. */
     @Test
     @Tag("long")
-    void deleteHeavyOperations_equalTheModel() throws Exception {
+    void deleteHeavyOperations_equalTheModel() {
         runStreams(
-                DELETE_HEAVY_STREAMS,
                 Effort.of(240, DeleteHeavyOperations.STREAM),
                 (seed, numbers) ->
                         run(
@@ -78,24 +63,9 @@ class StoreModelTest {
                                 numbers));
     }
 
-    private static void runStreams(int streams, int length, BiConsumer<Long, List<Integer>> runOne)
-            throws Exception {
-        String numbers = System.getProperty("logkv.model.numbers");
-        if (numbers != null) {
-            runOne.accept(SEED, Arrays.stream(numbers.split(",")).map(Integer::valueOf).toList());
-            return;
-        }
+    private static void runStreams(int length, BiConsumer<Long, List<Integer>> runOne) {
         List<Integer> stream = IntStream.range(0, length).boxed().toList();
-        List<Future<?>> running = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-            for (int i = 0; i < streams; i++) {
-                long seed = SEED + i;
-                running.add(threads.submit(() -> runOne.accept(seed, stream)));
-            }
-            for (Future<?> run : running) {
-                run.get();
-            }
-        }
+        Seeds.run(SEED, Budget.startShare(1, 2), seed -> runOne.accept(seed, stream));
     }
 
     /**
@@ -134,14 +104,12 @@ class StoreModelTest {
             ModelOptions options,
             List<Integer> numbers,
             AssertionError failure) {
-        long seed = operations.seed();
+
         List<Integer> few =
                 new Shrinker(ATTEMPTS_MAX)
                         .shrink(numbers, some -> fails(operations, options, some));
         StringBuilder message = new StringBuilder("under ").append(options);
-        message.append("; run it alone with -Dlogkv.model.seed=").append(seed);
-        message.append(" -Dlogkv.model.numbers=");
-        message.append(String.join(",", few.stream().map(String::valueOf).toList()));
+        message.append(", these operations suffice:");
         for (int number : few) {
             message.append("\n  ").append(number).append(' ').append(operations.at(number));
         }
@@ -162,7 +130,7 @@ class StoreModelTest {
     @Test
     @Tag("long")
     void randomOperations_onTheRealDisk_equalTheModel(@TempDir Path directory) throws IOException {
-        RandomOperations operations = new RandomOperations(SEED, false);
+        RandomOperations operations = new RandomOperations(Effort.seed(SEED), false);
         List<Integer> numbers = IntStream.range(0, DISK_OPERATIONS).boxed().toList();
         Long first = null;
         for (ModelOptions options : SETS) {
@@ -172,7 +140,7 @@ class StoreModelTest {
             if (first == null) {
                 first = output;
             }
-            assertThat(output).as("under %s", options).isEqualTo(first);
+            assertThat(output).as("seed %d under %s", operations.seed(), options).isEqualTo(first);
         }
     }
 }

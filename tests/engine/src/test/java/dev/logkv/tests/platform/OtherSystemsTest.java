@@ -3,12 +3,17 @@ package dev.logkv.tests.platform;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
 import dev.logkv.tests.platform.standin.StandIn;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,9 +32,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Reruns tests that use the real disk in a child JVM whose file system imitates Windows or macOS.
- * {@code -Dlogkv.systems.tests} selects the tests: {@code all}, or a regular expression for {@code
- * Class#method}.
+ * Reruns tests that use the real disk in a child JVM whose file system imitates Windows or macOS. A
+ * few always run, and a {@link Budget} adds one class per seed. {@code -Dlogkv.only} replaces the
+ * few with the tests whose {@code Class#method} it matches.
  */
 @Tag("slow")
 class OtherSystemsTest {
@@ -75,14 +80,30 @@ class OtherSystemsTest {
     @EnumSource
     @Tag("long")
     void realDiskTests_onStandIn_pass(StandIn system) throws IOException {
-        String selection = System.getProperty("logkv.systems.tests", QUICK);
+        Budget budget = Budget.startShare(0, StandIn.values().length);
+        assertThat(run(system, Objects.requireNonNullElse(Effort.only(), QUICK)))
+                .doesNotStartWith("0 ");
+        Seeds.run(
+                0,
+                budget,
+                seed -> {
+                    List<Class<?>> all = Runner.classes(Pattern.compile(".*"));
+                    run(system, all.get(Math.floorMod(seed, all.size())).getSimpleName() + "#.*");
+                });
+    }
+
+    /** Runs the selected tests at their ordinary length, and returns the child's summary. */
+    private static String run(StandIn system, String selection) throws IOException {
         List<String> options = new ArrayList<>(system.jvmOptions());
         options.addAll(List.of("-Xmx1g", "-Dlogkv.root=" + System.getProperty("logkv.root")));
-        try (ChildJvm child =
-                ChildJvm.start(Runner.class, options, selection.equals("all") ? ".*" : selection)) {
+        options.addAll(List.of("-Dlogkv.seconds=0", "-Dlogkv.effort=", "-Dlogkv.only=.*"));
+        try (ChildJvm child = ChildJvm.start(Runner.class, options, selection)) {
             List<String> report = child.lines();
-            assertThat(child.exitCode()).as(String.join("\n", report)).isZero();
-            System.out.println(system + ": " + report.getLast());
+            assertThat(child.exitCode())
+                    .as("%s\nagain with '-Dlogkv.only=%s'", String.join("\n", report), selection)
+                    .isZero();
+            System.out.println(system + ", " + selection + ": " + report.getLast());
+            return report.getLast();
         }
     }
 
@@ -98,13 +119,7 @@ class OtherSystemsTest {
                             FilterResult.includedIf(
                                     test.getSource().orElse(null) instanceof MethodSource method
                                             && isSelected(method, selection));
-            var classes =
-                    ReflectionSupport.streamAllClassesInPackage(
-                                    "dev.logkv.tests",
-                                    Runner::usesDisk,
-                                    name -> mayBeSelected(name, selection))
-                            .map(DiscoverySelectors::selectClass)
-                            .toList();
+            var classes = classes(selection).stream().map(DiscoverySelectors::selectClass).toList();
             var listener = new SummaryGeneratingListener();
             LauncherFactory.create()
                     .execute(
@@ -116,10 +131,16 @@ class OtherSystemsTest {
             var summary = listener.getSummary();
             summary.printFailuresTo(new PrintWriter(System.out, true, UTF_8), 12);
             System.out.println(summary.getTestsSucceededCount() + " tests passed");
-            System.exit(
-                    summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0
-                            ? 0
-                            : 1);
+            System.exit(summary.getTotalFailureCount() == 0 ? 0 : 1);
+        }
+
+        static List<Class<?>> classes(Pattern selection) {
+            return ReflectionSupport.streamAllClassesInPackage(
+                            "dev.logkv.tests",
+                            Runner::usesDisk,
+                            name -> mayBeSelected(name, selection))
+                    .sorted(Comparator.comparing(Class::getName))
+                    .toList();
         }
 
         /** Decides by the name alone, because loading every test class is slow. */

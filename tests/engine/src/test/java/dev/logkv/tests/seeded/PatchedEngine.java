@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKV;
 import dev.logkv.tests.fault.HeapFaults;
+import dev.logkv.tests.support.QuietLog;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -13,10 +14,13 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
@@ -37,6 +41,15 @@ public final class PatchedEngine extends ClassLoader {
 
     private static final Path SOURCES =
             Path.of(System.getProperty("logkv.root"), "engine/src/main/java/dev/logkv/engine");
+
+    /**
+     * Shared by all compilations, because it caches the indexes of the jars. Guarded by the class.
+     */
+    private static final JavaFileManager FILES =
+            ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
+
+    /** The class files that any loader has read, by class name. */
+    private static final Map<String, byte[]> ORIGINALS = new ConcurrentHashMap<>();
 
     private final Map<String, byte[]> patched;
     private final UnaryOperator<byte[]> instrument;
@@ -63,9 +76,18 @@ public final class PatchedEngine extends ClassLoader {
      * @throws IllegalStateException if the bug does not match the source or does not compile
      */
     static PatchedEngine with(SeededBug bug) throws IOException {
-        Path path = SOURCES.resolve(bug.source());
+        return with(List.of(bug));
+    }
+
+    /** The same for several bugs, each of which must be in another file. */
+    static PatchedEngine with(List<SeededBug> bugs) throws IOException {
+        List<Source> sources = new ArrayList<>();
+        for (SeededBug bug : bugs) {
+            Path path = SOURCES.resolve(bug.source());
+            sources.add(new Source(path.toUri(), bug.in(Files.readString(path))));
+        }
         return new PatchedEngine(
-                compile(path, bug.in(Files.readString(path)), bug.name()), bytes -> bytes);
+                compile(sources, bugs.stream().map(SeededBug::name).toList()), bytes -> bytes);
     }
 
     /**
@@ -82,26 +104,30 @@ public final class PatchedEngine extends ClassLoader {
         return directory + File.pathSeparator + System.getProperty("java.class.path");
     }
 
-    /** Runs a {@link SmallSuite} on this engine, and returns its failure, or null if it passes. */
-    public @Nullable Throwable run(String suite) {
-        Consumer<String> suites = newSuites();
-        try {
-            suites.accept(suite);
+    /** Runs one case of a {@link SmallSuite}, and returns its failure, or null if it passes. */
+    public @Nullable Throwable run(String suite, int index) {
+        Callable<?> selected = cases(suite).get(index);
+        try (QuietLog _ = new QuietLog()) {
+            selected.call();
             return null;
         } catch (LinkageError | IllegalArgumentException e) {
             throw new IllegalStateException("the suite '" + suite + "' cannot be run", e);
-        } catch (RuntimeException | Error found) {
+        } catch (Exception | Error found) {
             return found;
         }
     }
 
+    List<Callable<?>> cases(String suite) {
+        return newSuites().apply(suite);
+    }
+
     /** Returns a new instance of this loader's copy of {@link SmallSuite}. */
     @SuppressWarnings("unchecked") // both loaders share only the JDK interface
-    private Consumer<String> newSuites() {
+    private Function<String, List<Callable<?>>> newSuites() {
         try {
             var constructor = loadClass(SmallSuite.class.getName()).getDeclaredConstructor();
             constructor.setAccessible(true);
-            return (Consumer<String>) constructor.newInstance();
+            return (Function<String, List<Callable<?>>>) constructor.newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -126,7 +152,7 @@ public final class PatchedEngine extends ClassLoader {
     }
 
     private byte[] bytesOf(String name) throws ClassNotFoundException {
-        byte[] bytes = patched.get(name);
+        byte[] bytes = patched.getOrDefault(name, ORIGINALS.get(name));
         if (bytes != null) {
             return bytes;
         }
@@ -134,14 +160,16 @@ public final class PatchedEngine extends ClassLoader {
             if (in == null) {
                 throw new ClassNotFoundException(name);
             }
-            return in.readAllBytes();
+            byte[] read = in.readAllBytes();
+            ORIGINALS.put(name, read);
+            return read;
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
     }
 
-    private static Map<String, byte[]> compile(Path path, String text, String what)
-            throws IOException {
+    private static synchronized Map<String, byte[]> compile(
+            List<Source> sources, List<String> bugs) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         List<String> options =
@@ -151,21 +179,14 @@ public final class PatchedEngine extends ClassLoader {
                         "-implicit:none",
                         "-classpath",
                         locationOf(LogKV.class) + File.pathSeparator + locationOf(Nullable.class));
-        try (Classes classes = new Classes(compiler.getStandardFileManager(null, null, null))) {
-            JavaCompiler.CompilationTask task =
-                    compiler.getTask(
-                            messages,
-                            classes,
-                            null,
-                            options,
-                            null,
-                            List.of(new Source(path.toUri(), text)));
-            if (!task.call()) {
-                throw new IllegalStateException(
-                        "the seeded bug '%s' does not compile: %s".formatted(what, messages));
-            }
-            return classes.compiled();
+        Classes classes = new Classes(FILES);
+        JavaCompiler.CompilationTask task =
+                compiler.getTask(messages, classes, null, options, null, sources);
+        if (!task.call()) {
+            throw new IllegalStateException(
+                    "the seeded bugs %s do not compile: %s".formatted(bugs, messages));
         }
+        return classes.compiled();
     }
 
     /** Returns the jar or directory of a class. The whole class path would slow every compile. */

@@ -14,55 +14,66 @@ final class PolicyBugs {
                         "expired entries and tombstones are no garbage",
                         "compaction/Liveness.java",
                         result,
-                        "return new TableGarbage(Bytes.NONE, shadowed, unflushed);"),
+                        "return new TableGarbage(Bytes.NONE, shadowed, unflushed);",
+                        12),
                 bug(
                         "what newer runs shadow is no garbage",
                         "compaction/Liveness.java",
                         result,
-                        "return new TableGarbage(own, Bytes.NONE, unflushed);"),
+                        "return new TableGarbage(own, Bytes.NONE, unflushed);",
+                        0),
                 bug(
                         "what memtables shadow is no garbage",
                         "compaction/Liveness.java",
                         result,
-                        "return new TableGarbage(own, shadowed, Bytes.NONE);"),
+                        "return new TableGarbage(own, shadowed, Bytes.NONE);",
+                        3),
                 bug(
                         "separated values are no garbage",
                         "compaction/Liveness.java",
                         "new Bytes(0, bytes)",
-                        "Bytes.NONE"),
+                        "Bytes.NONE",
+                        8),
                 bug(
                         "value segments have no garbage",
                         "compaction/Reclamation.java",
                         "gain += Relocation.reclaimable(segment);",
-                        ""),
+                        "",
+                        1),
                 bug(
                         "snapshots keep no garbage",
                         "tree/GarbageMeter.java",
                         "snapshots.sequences(),",
-                        "new long[] {state.visibleSequence()},"),
+                        "new long[] {state.visibleSequence()},",
+                        2),
                 bug(
                         "nothing expires while the store is idle",
                         "tree/CompactionTask.java",
                         "input.garbage().nextExpiryMillis()",
-                        "Garbage.NEVER"),
+                        "Garbage.NEVER",
+                        14),
                 bug(
                         "rewriting costs nothing",
                         "compaction/Reclamation.java",
                         "return Math.max(0, table.properties().fileBytes() - dropped.inTable());",
-                        "return 0;"),
+                        "return 0;",
+                        2),
                 bug(
                         "no data is live",
                         "compaction/Reclamation.java",
                         "Math.max(1, stored - dead)",
-                        "1"),
+                        "1",
+                        2),
                 bug(
                         "the write rate is zero",
                         "compaction/Pressure.java",
                         "return isShort || isExhausted() ? 0 : bytesPerSecond;",
-                        "return 0;"));
+                        "return 0;",
+                        2));
     }
 
-    private static SeededBug bug(String name, String source, String correct, String wrong) {
-        return SeededBug.of(name, source, correct, wrong, "space");
+    private static SeededBug bug(
+            String name, String source, String correct, String wrong, int scenario) {
+        return SeededBug.of(name, source, correct, wrong, "space#" + scenario);
     }
 }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param source the file, relative to the engine's root package, such as {@code log/Log.java}
  * @param correct the original code, which must occur exactly once in the file
  * @param wrong the code that replaces it
- * @param caughtBy the names of {@link SmallSuite}s, tried in order until one fails
+ * @param caughtBy the names of {@link SmallSuite}s, tried in order until one fails. A name may end
+ *     with {@code #N}, to begin at the case that is known to fail; that only saves time
  */
 public record SeededBug(
         String name, String source, String correct, String wrong, List<String> caughtBy) {

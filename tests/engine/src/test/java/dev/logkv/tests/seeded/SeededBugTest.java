@@ -2,111 +2,106 @@ package dev.logkv.tests.seeded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.tests.support.SeededCases;
+import dev.logkv.build.Effort;
+import dev.logkv.build.InSuite;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mutation tests: compiles the engine with one seeded bug at a time, and checks that a test suite
- * detects it. The same suites must pass on the unmodified engine.
+ * Mutation tests: compiles the engine with one seeded bug at a time, and finds a case of a {@link
+ * SmallSuite} that fails with the bug and passes without it. {@code -Dlogkv.only} selects bugs by
+ * name. No other option has an effect.
  */
 @Tag("slow")
 class SeededBugTest {
 
-    /**
-     * Tries one bug in this many. 1 tries all bugs, and runs all suites on the unmodified engine.
-     */
-    private static final int STRIDE = Integer.getInteger("logkv.bugs.stride", 48);
+    private record Case(String suite, int index) {
+        @Nullable Throwable runOn(PatchedEngine engine) {
+            return engine.run(suite, index);
+        }
 
-    /** If set, only the bug with this name is tried. */
-    private static final @Nullable String ONLY = System.getProperty("logkv.bugs.name");
-
-    private final List<String> missed = new ArrayList<>();
-    private final LongAdder noticed = new LongAdder();
+        @Override
+        public String toString() {
+            return suite + "#" + index;
+        }
+    }
 
     @Test
-    @Tag("long")
-    void suites_engineWithOneMistake_noticeIt() {
-        List<SeededBug> bugs = new ArrayList<>();
-        List<SeededBug> all = SeededBugs.all();
-        for (int i = 0; i < all.size(); i++) {
-            if (ONLY == null ? i % STRIDE == 0 : ONLY.equals(all.get(i).name())) {
-                bugs.add(all.get(i));
+    @InSuite("bugs")
+    void suites_engineWithOneMistake_noticeIt() throws IOException {
+        List<SeededBug> bugs =
+                SeededBugs.all().stream().filter(bug -> Effort.selects(bug.name())).toList();
+        List<String> missed = new ArrayList<>();
+        Set<Case> failing = new LinkedHashSet<>();
+        for (SeededBug bug : bugs) {
+            Case found = firstFailing(bug);
+            if (found == null) {
+                missed.add(bug.name());
+            } else {
+                failing.add(found);
             }
         }
-        inParallel(bugs, this::expectNoticed);
         System.out.printf(
-                Locale.ROOT, "seeded bugs: %d of %d noticed\n", noticed.sum(), bugs.size());
-        assertThat(missed).isEmpty();
-        assertThat(noticed.sum()).isEqualTo(bugs.size()).isPositive();
-    }
+                Locale.ROOT,
+                "seeded bugs: %d of %d noticed, by %d cases\n",
+                bugs.size() - missed.size(),
+                bugs.size(),
+                failing.size());
 
-    /** Includes the bugs that the stride skips. */
-    @Test
-    void bugs_all_fitTheirSourcesAndCompile() {
-        inParallel(
-                SeededBugs.all(),
-                bug -> {
-                    try {
-                        assertThat(PatchedEngine.with(bug)).isNotNull();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
-    }
-
-    @Test
-    @Tag("long")
-    void suites_engineAsItIs_findNothing() {
-        List<String> suites =
-                SeededBugs.all().stream()
-                        .flatMap(bug -> bug.caughtBy().stream())
-                        .distinct()
-                        .limit(STRIDE == 1 ? Long.MAX_VALUE : 1)
-                        .toList();
-        inParallel(
-                suites,
-                suite ->
-                        assertThat(PatchedEngine.withoutBug().run(suite)).as("%s", suite).isNull());
-    }
-
-    private static <T> void inParallel(List<T> cases, Consumer<T> action) {
-        SeededCases.of(_ -> cases).run(done -> done >= cases.size(), action);
-    }
-
-    private void expectNoticed(SeededBug bug) {
-        PatchedEngine engine;
-        try {
-            engine = PatchedEngine.with(bug);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        assertThat(bugs).isNotEmpty();
+        assertThat(missed).as("bugs that no case notices").isEmpty();
+        PatchedEngine correct = PatchedEngine.withoutBug();
+        for (Case control : failing) {
+            long began = System.nanoTime(); // X
+            assertThat(control.runOn(correct)).as("%s without a bug", control).isNull();
+            System.out.println(
+                    "control " + control + " " + (System.nanoTime() - began) / 1000000); // X
         }
+    }
+
+    /** Compiles one bug of every file at a time, because each run of the compiler is slow. */
+    @Test
+    void bugs_all_fitTheirSourcesAndCompile() throws IOException {
+        List<SeededBug> left = new ArrayList<>(SeededBugs.all());
+        while (!left.isEmpty()) {
+            Map<String, SeededBug> byFile = new HashMap<>();
+            left.removeIf(bug -> byFile.putIfAbsent(bug.source(), bug) == null);
+            assertThat(PatchedEngine.with(List.copyOf(byFile.values()))).isNotNull();
+        }
+    }
+
+    private static @Nullable Case firstFailing(SeededBug bug) throws IOException {
         long began = System.nanoTime();
-        for (String suite : bug.caughtBy()) {
-            Throwable found = engine.run(suite);
-            if (found != null) {
-                noticed.increment();
-                System.out.printf(
-                        Locale.ROOT,
-                        "seeded bug: %s; noticed by '%s' in %d ms: %.160s\n",
-                        bug.name(),
-                        suite,
-                        (System.nanoTime() - began) / 1_000_000,
-                        String.valueOf(found.getMessage()).lines().findFirst().orElse(""));
-                return;
+        PatchedEngine engine = PatchedEngine.with(bug);
+        for (String name : bug.caughtBy()) {
+            String[] parts = name.split("#", 2);
+            int first = parts.length == 1 ? 0 : Integer.parseInt(parts[1]);
+            int cases = engine.cases(parts[0]).size();
+            for (int i = 0; i < cases; i++) {
+                Case tried = new Case(parts[0], (first + i) % cases);
+                Throwable failure = tried.runOn(engine);
+                if (failure != null) {
+                    System.out.printf(
+                            Locale.ROOT,
+                            "seeded bug: %s; noticed by '%s' in %d ms: %.160s\n",
+                            bug.name(),
+                            tried,
+                            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
+                            String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
+                    return tried;
+                }
             }
         }
-        synchronized (missed) {
-            missed.add(bug.name());
-        }
-        System.out.printf(Locale.ROOT, "seeded bug: %s; NOT noticed\n", bug.name());
+        return null;
     }
 }

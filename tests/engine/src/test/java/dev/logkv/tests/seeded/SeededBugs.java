@@ -54,19 +54,19 @@ public final class SeededBugs {
                         """
                         state.publish(log.nextSequence() - 1);
                         appender.fsyncStaged();""",
-                        "faults puts, durable"),
+                        "faults puts, durable#38"),
                 SeededBug.of(
                         "a force that fails is ignored",
                         "log/Log.java",
                         "newest.fsync();",
                         "try { newest.fsync(); } catch (IOException e) { }",
-                        "faults puts, durable"),
+                        "faults puts, durable#39"),
                 SeededBug.of(
                         "a force that fails is tried again and believed",
                         "log/Segment.java",
                         "file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));",
                         "try { file.fsync(); } catch (IOException e) { file.fsync(); }",
-                        "faults puts, durable"),
+                        "faults puts, durable#39"),
                 SeededBug.of(
                         "what was stored through a mapping is left to a force of the channel",
                         "log/Segment.java",
@@ -211,7 +211,7 @@ public final class SeededBugs {
                         "log/recovery/TornTailRepair.java",
                         "image.writeAgain(from, piece);",
                         "",
-                        "faults puts, durable"));
+                        "faults puts, durable#39"));
     }
 
     /** Bugs that make the manifest disagree with the live files. */
@@ -260,7 +260,7 @@ public final class SeededBugs {
                         """
                         try { file.fsync(); } catch (IOException e) { }
                         end += record.length;""",
-                        "faults flushes"),
+                        "faults flushes#70"),
                 SeededBug.of(
                         "recovery deletes files without a new manifest",
                         "store/StoreOpener.java",
@@ -270,7 +270,7 @@ public final class SeededBugs {
                         """
                         if (directory.freeBytes() < 0) { throw new IOException(); }
                         return true;""",
-                        "faults flushes",
+                        "faults flushes#103",
                         "faults tables closed and opened"),
                 SeededBug.of(
                         "an edit's checksum is not looked at",
@@ -341,8 +341,8 @@ public final class SeededBugs {
                         "read/KeySearch.java",
                         "written < covering",
                         "written < covering - Long.MAX_VALUE",
-                        "crash ranges deleted",
-                        "model"));
+                        "model",
+                        "crash ranges deleted"));
     }
 
     /** Bugs that make compaction drop too much or too little. */
@@ -360,8 +360,8 @@ public final class SeededBugs {
                         "compaction/Retention.java",
                         "return settled ? Fate.EXPIRED : Fate.KEPT_AS_TOMBSTONE;",
                         "return Fate.EXPIRED;",
-                        "crash expired in tables",
-                        "model"),
+                        "model",
+                        "crash expired in tables"),
                 SeededBug.of(
                         "snapshots are not respected",
                         "compaction/Retention.java",

@@ -8,6 +8,7 @@ import dev.logkv.testkit.CrashRun;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.DeleteHeavyOperations;
+import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FsyncReach;
 import dev.logkv.testkit.ModelOptions;
 import dev.logkv.testkit.ModelRun;
@@ -24,20 +25,20 @@ import dev.logkv.tests.fault.MemoryFaultRun;
 import dev.logkv.tests.feed.FeedContinuityTest;
 import dev.logkv.tests.model.OperatorYear;
 import dev.logkv.tests.space.RangeCompactionModelTest;
-import dev.logkv.tests.space.SpaceBoundTest;
-import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.space.SpaceScenario;
 import dev.logkv.tests.transaction.DeleteHeavyTransactions;
 import dev.logkv.tests.transaction.TransactionHistory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs a reduced test suite by name, and throws if it fails. {@link PatchedEngine} instantiates it
- * reflectively in its own class loader. The names are:
+ * Returns the cases of a reduced test suite by name; a case throws if it fails. {@link
+ * PatchedEngine} instantiates it reflectively in its own class loader. The names are:
  *
  * <ul>
  *   <li>{@code crash} or {@code faults}, followed by the name of a workload
@@ -52,10 +53,10 @@ import java.util.stream.IntStream;
  *   <li>{@code year}, followed by a seed
  *   <li>{@code space}, the bounds on space and on rewritten bytes
  *   <li>{@code range compaction}, or {@code corruption} for the compaction of a corrupt table
- *   <li>{@code heap}, for an engine instrumented by {@link HeapFaults}
+ *   <li>{@code heap} and a seed, for an engine instrumented by {@link HeapFaults}
  * </ul>
  */
-final class SmallSuite implements Consumer<String> {
+final class SmallSuite implements Function<String, List<Callable<?>>> {
 
     private static final long SEED = 1;
 
@@ -68,46 +69,103 @@ final class SmallSuite implements Consumer<String> {
     /** One seed for each configuration, and one that finds a rarely visible bug in skipping. */
     private static final List<Integer> DELETE_HEAVY_SEEDS = List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 31);
 
-    private static final int HEAP_STRIDE = Integer.getInteger("logkv.heap.stride", 199);
+    private static final int HEAP_STRIDE = 199;
+
+    /** Shares no factor with the number of scenarios. */
+    private static final int SPACE_STEP = 13;
+
+    /** The number of cases among which a workload's crash images are divided. */
+    private static final int IMAGE_PARTS = 23;
+
+    /** The number of a workload's first file system calls, each of which fails in one case. */
+    private static final int FAILING_CALLS = 400;
+
+    private interface Check {
+        void run() throws IOException;
+    }
 
     @Override
-    public void accept(String suite) {
+    public List<Callable<?>> apply(String suite) {
         String[] words = suite.split(" ", 2);
         String rest = words[words.length - 1];
-        try (QuietLog _ = new QuietLog()) {
-            switch (words[0]) {
-                case "crash" -> CrashRun.of(workload(rest), StoreAccess::submit);
-                case "elsewhere" ->
-                        CrashRun.of(workload(rest).on(FsyncReach.WRITTEN), StoreAccess::submit);
-                case "faults" -> FaultSweep.allOf(workload(rest)).forEach(sweep -> sweep.run(1));
-                case "damage" -> damage(rest);
-                case "corruption" ->
-                        new LocalCorruptionTest()
-                                .compact_corruptBlock_reportsItOnceAndKeepsItAcrossRestarts();
-                case "model" -> model(Compression.NONE);
-                case "compressed" -> model(Compression.LZ4);
-                case "transactions" -> new TransactionHistory(SEED).run(TRANSACTIONS);
-                case "delete-heavy" -> deleteHeavy(rest);
-                case "holds" ->
-                        new HoldCrashTest().crash_anywhere_keepsTheHoldAndItsLog(FsyncReach.STORED);
-                case "readers" ->
-                        new BatchReaderModelTest()
-                                .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED);
-                case "feeds" ->
-                        new FeedContinuityTest()
-                                .hardLinkedCopy_isNeverFollowedInPlaceOfTheOriginal(false);
-                case "backups" -> backups(rest);
-                case "year" -> OperatorYear.run(Long.parseLong(rest));
-                case "space" -> new SpaceBoundTest().garbage_ofAnyKind_isReclaimedAtABoundedCost();
-                case "range" ->
-                        new RangeCompactionModelTest()
-                                .compactRange_amidSkippedTombstones_bringsNoKeyBack();
-                case "heap" -> heap();
-                default -> throw new IllegalArgumentException("there is no suite " + suite);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return switch (words[0]) {
+            case "crash" -> crashes(workload(rest));
+            case "elsewhere" -> crashes(workload(rest).on(FsyncReach.WRITTEN));
+            case "faults" -> faults(workload(rest));
+            case "damage" -> one(() -> damage(rest));
+            case "corruption" ->
+                    one(
+                            () ->
+                                    new LocalCorruptionTest()
+                                            .compact_corruptBlock_reportsItOnceAndKeepsItAcrossRestarts());
+            case "model" -> each(ModelOptions.sets(Compression.NONE), SmallSuite::model);
+            case "compressed" -> each(ModelOptions.sets(Compression.LZ4), SmallSuite::model);
+            case "transactions" -> one(() -> new TransactionHistory(SEED).run(TRANSACTIONS));
+            case "delete-heavy" -> each(DELETE_HEAVY_SEEDS, seed -> deleteHeavy(rest, seed));
+            case "holds" ->
+                    one(
+                            () ->
+                                    new HoldCrashTest()
+                                            .crash_anywhere_keepsTheHoldAndItsLog(
+                                                    FsyncReach.STORED));
+            case "readers" ->
+                    one(
+                            () ->
+                                    new BatchReaderModelTest()
+                                            .next_whileOthersWrite_givesEveryDurableBatchOnce(
+                                                    SEED));
+            case "feeds" ->
+                    one(
+                            () ->
+                                    new FeedContinuityTest()
+                                            .hardLinkedCopy_isNeverFollowedInPlaceOfTheOriginal(
+                                                    false));
+            case "backups" -> one(() -> backups(rest));
+            case "year" -> one(() -> OperatorYear.run(Long.parseLong(rest)));
+            case "space" -> each(spaceScenarios(), SpaceScenario::run);
+            case "range" ->
+                    one(
+                            () ->
+                                    new RangeCompactionModelTest()
+                                            .compactRange_amidSkippedTombstones_bringsNoKeyBack());
+            case "heap" -> one(() -> heap(Long.parseLong(rest)));
+            default -> throw new IllegalArgumentException("there is no suite " + suite);
+        };
+    }
+
+    private static List<Callable<?>> one(Check check) {
+        return List.of(
+                () -> {
+                    check.run();
+                    return check;
+                });
+    }
+
+    private static <T> List<Callable<?>> each(List<T> cases, Consumer<T> check) {
+        return cases.stream().flatMap(input -> one(() -> check.accept(input)).stream()).toList();
+    }
+
+    private static List<Callable<?>> crashes(CrashWorkload workload) {
+        return each(
+                numbers(IMAGE_PARTS),
+                part -> CrashRun.of(workload, StoreAccess::submit, IMAGE_PARTS, part));
+    }
+
+    private static List<Callable<?>> faults(CrashWorkload workload) {
+        FaultSweep sweep = new FaultSweep(workload, Faults.Kind.IO_ERROR, false);
+        return each(numbers(FAILING_CALLS), call -> sweep.happens(call + 1));
+    }
+
+    private static List<Integer> numbers(int count) {
+        return IntStream.range(0, count).boxed().toList();
+    }
+
+    /** Returns all scenarios, in steps that vary every dimension early. */
+    private static List<SpaceScenario> spaceScenarios() {
+        List<SpaceScenario> all = SpaceScenario.all(SEED);
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> all.get(i * SPACE_STEP % all.size()))
+                .toList();
     }
 
     private static CrashWorkload workload(String name) {
@@ -122,11 +180,9 @@ final class SmallSuite implements Consumer<String> {
             }
             case "of tables" ->
                     // Not zeroed sectors: they break parsing even without checksums.
-                    new TreeDamageTest().read_anyByteOfAnyTableFlipped_isRightOrNamesTheTable();
-            case "of values" ->
-                    new TreeDamageTest().read_anyByteOfAnyValueFlipped_isRightOrNamesTheSegment();
-            case "of the manifest" ->
-                    new TreeDamageTest().open_anyByteOfTheManifestFlipped_isRefusedOrHarmless();
+                    TreeDamageTest.flipTables(0);
+            case "of values" -> TreeDamageTest.flipValues(0);
+            case "of the manifest" -> TreeDamageTest.flipManifests(0);
             default -> throw new IllegalArgumentException("there is no damage " + of);
         }
     }
@@ -144,36 +200,30 @@ final class SmallSuite implements Consumer<String> {
         }
     }
 
-    private static void model(Compression compression) {
-        RandomOperations operations = new RandomOperations(MODEL_SEED, false);
-        for (ModelOptions options : ModelOptions.sets(compression)) {
-            ModelRun.of(
-                    new SimulatedEnvironment(MODEL_SEED, options.options(), options.shape()),
-                    operations,
-                    IntStream.range(0, MODEL_OPERATIONS).boxed().toList());
-        }
+    private static void model(ModelOptions options) {
+        ModelRun.of(
+                new SimulatedEnvironment(MODEL_SEED, options.options(), options.shape()),
+                new RandomOperations(MODEL_SEED, false),
+                numbers(MODEL_OPERATIONS));
     }
 
-    private static void deleteHeavy(String suite) {
+    private static void deleteHeavy(String suite, int seed) {
         List<ModelOptions> sets = ModelOptions.sets(Compression.NONE);
-        for (int seed : DELETE_HEAVY_SEEDS) {
-            ModelOptions options = sets.get(seed % sets.size());
-            switch (suite) {
-                case "model" ->
-                        ModelRun.of(
-                                new SimulatedEnvironment(seed, options.options(), options.shape()),
-                                new DeleteHeavyOperations(seed, true),
-                                IntStream.range(0, DeleteHeavyOperations.STREAM).boxed().toList());
-                case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);
-                default -> throw new IllegalArgumentException("no delete-heavy suite " + suite);
-            }
+
+        ModelOptions options = sets.get(seed % sets.size());
+        switch (suite) {
+            case "model" ->
+                    ModelRun.of(
+                            new SimulatedEnvironment(seed, options.options(), options.shape()),
+                            new DeleteHeavyOperations(seed, true),
+                            numbers(DeleteHeavyOperations.STREAM));
+            case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);
+            default -> throw new IllegalArgumentException("no delete-heavy suite " + suite);
         }
     }
 
-    /**
-     * Fails one allocation in {@link #HEAP_STRIDE}. The default is prime, to reach all call sites.
-     */
-    private static void heap() {
+    /** Fails one allocation in {@link #HEAP_STRIDE}. It is prime, to reach all call sites. */
+    private static void heap(long seed) {
         List<StoreAction> actions = MemoryFaultRun.writes(false);
         // Initialize all classes first, because a failed initializer is never retried.
         MemoryFaultRun.of(HeapFaults.from(Long.MAX_VALUE - 1, 1), actions);
@@ -182,7 +232,7 @@ final class SmallSuite implements Consumer<String> {
         int readOnly = 0;
         for (int inRow : new int[] {1, 2, 5}) {
             HeapFaults faults;
-            long nth = 1;
+            long nth = 1 + seed % HEAP_STRIDE;
             do {
                 faults = HeapFaults.from(nth, inRow);
                 MemoryFaultRun run = MemoryFaultRun.of(faults, actions);

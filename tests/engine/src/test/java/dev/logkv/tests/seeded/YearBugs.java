@@ -81,11 +81,14 @@ final class YearBugs {
                         "store/StoreFeeds.java",
                         "Mode.EXCLUSIVE",
                         "Mode.SHARED"),
-                bug(
+                SeededBug.of(
                         "an idle feed is lost",
                         "log/retention/LogGap.java",
                         "header.firstSequence() > wanted.nextSequence()",
-                        "!continues(header, wanted)"));
+                        "!continues(header, wanted)",
+                        "year 2",
+                        "year 1",
+                        "year 3"));
     }
 
     private static SeededBug bug(String name, String source, String correct, String wrong) {

@@ -7,12 +7,13 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.build.Effort;
+import dev.logkv.build.Budget;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -35,13 +36,16 @@ class ErasureTest {
     private static final int KEYS = 200;
 
     @Test
-    void compactAndClose_randomHistories_leaveOnlyLiveValues() throws IOException {
-        for (int seed = 0; seed < Effort.of(12, 1_000); seed++) {
-            try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
-                Set<String> live = new History(fs, seed).run();
-                assertThat(marksIn(fs)).as("seed %d", seed).isEqualTo(live);
-            }
-        }
+    void compactAndClose_randomHistories_leaveOnlyLiveValues() {
+        Seeds.run(
+                0,
+                Budget.start(12),
+                seed -> {
+                    try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
+                        Set<String> live = new History(fs, seed).run();
+                        assertThat(marksIn(fs)).isEqualTo(live);
+                    }
+                });
     }
 
     private static Set<String> marksIn(SimulatedFileSystem fs) throws IOException {
@@ -71,10 +75,10 @@ class ErasureTest {
         private @Nullable Snapshot snapshot;
         private int marks;
 
-        History(SimulatedFileSystem fs, int seed) {
+        History(SimulatedFileSystem fs, long seed) {
             this.fs = fs;
             this.random = new SplittableRandom(seed);
-            this.largePercent = new int[] {0, 5, 60}[seed % 3];
+            this.largePercent = new int[] {0, 5, 60}[(int) (seed % 3)];
             this.options =
                     Options.builder()
                             .segmentBytes(seed % 4 == 0 ? 1 << 20 : 16 << 10)

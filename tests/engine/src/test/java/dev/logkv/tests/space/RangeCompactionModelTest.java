@@ -7,10 +7,11 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.build.Effort;
+import dev.logkv.build.Budget;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compacts random ranges between random writes and snapshots, and compares with a map. */
 @Tag("slow")
+@Tag("core")
 public class RangeCompactionModelTest {
 
     private static final int KEYS = 600;
@@ -33,14 +35,18 @@ public class RangeCompactionModelTest {
     private record Held(Snapshot snapshot, Map<Integer, Integer> content) {}
 
     @Test
-    @Tag("long")
     void compactRange_betweenWritesAndSnapshots_changesNoRead() {
-        for (int seed = 1; seed <= Effort.of(3, 100); seed++) {
-            try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-                    LogKV db = SimulatedStore.open(fs, OPTIONS, seed, new VirtualClock()).db()) {
-                run(db, seed);
-            }
-        }
+        Seeds.run(
+                1,
+                Budget.start(3),
+                seed -> {
+                    try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+                            LogKV db =
+                                    SimulatedStore.open(fs, OPTIONS, seed, new VirtualClock())
+                                            .db()) {
+                        run(db, seed);
+                    }
+                });
     }
 
     /**
@@ -66,7 +72,7 @@ public class RangeCompactionModelTest {
         }
     }
 
-    private static void run(LogKV db, int seed) {
+    private static void run(LogKV db, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         TreeMap<Integer, Integer> model = new TreeMap<>();
         Deque<Held> held = new ArrayDeque<>();

@@ -8,11 +8,13 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.support.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Locale;
@@ -27,15 +29,10 @@ import org.junit.jupiter.api.Test;
  * A randomized model test of stores with default options on small simulated disks. While live data
  * takes at most half of the disk, all overwrites and deletions must succeed. A completely full
  * store must still accept deletions, and be usable again after them.
- *
- * <p>{@code -Dlogkv.space.seeds} sets the number of runs, and {@code -Dlogkv.space.seed} the first
- * seed.
  */
 @Tag("slow")
+@Tag("core")
 class SmallDeviceModelTest {
-
-    private static final int SEEDS = Integer.getInteger("logkv.space.seeds", Effort.of(1, 2));
-    private static final long FIRST_SEED = Long.getLong("logkv.space.seed", 1);
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;
 
@@ -52,11 +49,8 @@ class SmallDeviceModelTest {
     }
 
     @Test
-    @Tag("long")
     void anyOperations_dataTakesPartOfASmallDevice_allArePossible() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            new Device(seed).run();
-        }
+        Seeds.run(1, Budget.start(1), seed -> new Device(seed).run());
     }
 
     /** One run: a simulated disk, its store and the model. */

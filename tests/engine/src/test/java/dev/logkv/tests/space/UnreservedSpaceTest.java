@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * space can fail. Writes must fail with {@code OutOfSpace}, lose nothing, and resume when space is
  * freed.
  */
+@Tag("slow")
 class UnreservedSpaceTest {
 
     private static final long SEGMENT_BYTES = 1 << 20;

@@ -2,6 +2,9 @@ package dev.logkv.tests.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.tests.support.Seeds;
 import java.util.Locale;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
@@ -10,15 +13,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares the reads and conflicts of random, interleaved transactions with a model; see {@link
  * TransactionHistory}.
- *
- * <p>System properties: {@code logkv.transactions.count} is the total number of transactions, and
- * {@code logkv.transactions.seed} the first seed.
  */
 @Tag("slow")
+@Tag("core")
 class TransactionHistoryTest {
 
-    private static final long SEED = Long.getLong("logkv.transactions.seed", 1);
-    private static final int COUNT = Integer.getInteger("logkv.transactions.count", 2_000);
+    private static final long SEED = Effort.seed(1);
+    private static final int COUNT = 2_000;
 
     private static final int OF_ONE_STORE = 2_000;
 
@@ -37,14 +38,14 @@ class TransactionHistoryTest {
     private static void run(int count, int ofOneStore, LongFunction<TransactionHistory> histories) {
         int committed = 0;
         int conflicts = 0;
-        for (long seed = SEED; committed + conflicts < count; seed++) {
+        Budget budget = Budget.startShare(count, 2);
+        for (long seed = SEED; budget.allows(committed + conflicts); seed++) {
             TransactionHistory history = histories.apply(seed);
             try {
                 history.run(ofOneStore);
             } catch (Throwable failure) {
                 throw new AssertionError(
-                        "-Dlogkv.transactions.seed=" + seed + " at step " + history.step(),
-                        failure);
+                        "-Dlogkv.seed=" + seed + " at step " + history.step(), failure);
             }
             committed += history.committed();
             conflicts += history.conflicts();
@@ -54,7 +55,7 @@ class TransactionHistoryTest {
                 "%,d transactions committed, and %,d conflicted\n",
                 committed,
                 conflicts);
-        assertThat(committed).isGreaterThan(count / 3);
-        assertThat(conflicts).isGreaterThan(count / 10);
+        assertThat(committed).isGreaterThan(Seeds.areFixed() ? count / 3 : 0);
+        assertThat(conflicts).isGreaterThan(Seeds.areFixed() ? count / 10 : 0);
     }
 }

@@ -9,6 +9,8 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
+import dev.logkv.build.Budget;
+import dev.logkv.tests.support.Seeds;
 import dev.logkv.tests.support.TreeStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,12 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that transactions on concurrent threads are serializable, using the cycle check of {@link
  * TransactionGraph}. This detects lost updates, write skew and phantoms.
- *
- * <p>{@code logkv.transactions.count} sets the number of transactions.
  */
 class TransactionThreadsTest {
 
-    private static final int COUNT = Integer.getInteger("logkv.transactions.count", 8_000);
+    private static final int COUNT = 8_000;
     private static final int THREADS = 4;
 
     /** This many consecutive transactions share a group of lists, which keeps the lists short. */
@@ -51,12 +51,18 @@ class TransactionThreadsTest {
     private record Saw(int transaction, int list, int length) {}
 
     @Test
-    void transactions_ofManyThreads_haveAnOrder() throws Exception {
-        try (LogKV db = TreeStore.open(temp);
+    void transactions_ofManyThreads_haveAnOrder() {
+        Seeds.run(0, Budget.start(1), this::run);
+    }
+
+    private void run(long seed) throws Exception {
+        next.set(0);
+        conflicts.set(0);
+        try (LogKV db = TreeStore.open(temp.resolve("store-" + seed));
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             List<Future<List<Saw>>> running = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
-                SplittableRandom random = new SplittableRandom(i);
+                SplittableRandom random = new SplittableRandom(seed * THREADS + i);
                 running.add(threads.submit(() -> work(db, random)));
             }
             TransactionGraph graph = new TransactionGraph();

@@ -26,7 +26,7 @@ public final class FuzzOracle {
      * A fixed allowance for buffers, messages and simulated files. It is raised under Jazzer, which
      * instruments classes on the thread that loads them.
      */
-    private static final long BYTES_BESIDES = Long.getLong("logkv.fuzz.besides", 8 << 20);
+    private static final long BYTES_BESIDES = JazzerRun.isThisJvm() ? 1 << 30 : 8 << 20;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

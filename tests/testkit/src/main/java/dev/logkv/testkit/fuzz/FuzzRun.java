@@ -13,24 +13,26 @@ import java.util.Locale;
  */
 public final class FuzzRun {
 
-    private static final long SEED = Long.getLong("logkv.fuzz.seed", 1);
-
     /** The number of mutations per format, before division by the target's cost. */
-    private static final int MUTATIONS = Integer.getInteger("logkv.fuzz.mutations", 1_000);
+    private static final int MUTATIONS = 1_000;
 
     private static final Path KEPT = Path.of("target", "fuzz");
 
     private FuzzRun() {}
 
+    public static void of(FuzzTarget target) {
+        of(target, 1);
+    }
+
     /**
-     * Runs a target.
+     * Runs a target with the mutations of a seed.
      *
      * @throws AssertionError if a parser fails; it names the input
      */
-    public static void of(FuzzTarget target) {
+    public static void of(FuzzTarget target, long seed) {
         List<byte[]> inputs = new ArrayList<>(target.seeds());
-        for (byte[] seed : target.seeds()) {
-            check(target, "a seed", seed);
+        for (byte[] valid : target.seeds()) {
+            check(target, "a seed", valid);
         }
         FuzzCorpus.of(target)
                 .forEach(
@@ -38,10 +40,13 @@ public final class FuzzRun {
                             check(target, "the saved input " + name, input);
                             inputs.add(input);
                         });
-        InputMutator mutator = new InputMutator(SEED);
+        InputMutator mutator = new InputMutator(seed);
         int mutations = MUTATIONS / target.cost();
         for (int i = 0; i < mutations; i++) {
-            check(target, "mutation %s of seed %s".formatted(i, SEED), mutator.mutate(inputs));
+            check(
+                    target,
+                    "mutation %s of -Dlogkv.seed=%s".formatted(i, seed),
+                    mutator.mutate(inputs));
         }
         System.out.printf(
                 Locale.ROOT,
@@ -49,7 +54,7 @@ public final class FuzzRun {
                 target.format(),
                 inputs.size(),
                 mutations,
-                SEED);
+                seed);
     }
 
     private static void check(FuzzTarget target, String what, byte[] input) {

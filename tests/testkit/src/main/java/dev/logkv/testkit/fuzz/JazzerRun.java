@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a target under Jazzer, a coverage-guided fuzzer. It uses a separate JVM, because Jazzer has
@@ -21,20 +20,11 @@ public final class JazzerRun {
 
     private static final String JAZZER = "com.code_intelligence.jazzer.Jazzer";
 
-    /** The number of inputs per format, or -1 for no limit. */
-    private static final long RUNS = Long.getLong("logkv.fuzz.runs", 1_000_000);
-
-    /** The time per format, or 0 for no limit. The slow formats need hours for {@link #RUNS}. */
-    private static final long SECONDS = Long.getLong("logkv.fuzz.seconds", 600);
-
-    /** The only format to fuzz, or null for all. */
-    private static final @Nullable String ONLY = System.getProperty("logkv.fuzz.format");
+    /** The number of inputs per format in a run without a time. */
+    private static final long RUNS = 2_000;
 
     /** The time after which an input counts as a hang. */
     private static final int INPUT_SECONDS_MAX = 20;
-
-    /** The allocation allowance for instrumenting a target's classes; see {@link FuzzOracle}. */
-    private static final long BYTES_BESIDES = 1 << 30;
 
     private static final int INPUT_BYTES_MAX = 16 << 10;
     private static final Path KEPT = Path.of("target", "fuzz");
@@ -43,23 +33,26 @@ public final class JazzerRun {
 
     private JazzerRun() {}
 
+    public static void of(FuzzTarget target) throws IOException, InterruptedException {
+        of(target, 1, 0);
+    }
+
     /**
      * Runs a target.
      *
+     * @param seconds the time to fuzz, or 0 for a small number of inputs
      * @throws AssertionError if a parser fails; the end of the log names the input
      */
-    public static void of(FuzzTarget target) throws IOException, InterruptedException {
-        if (ONLY != null && !ONLY.equals(target.format())) {
-            return;
-        }
+    public static void of(FuzzTarget target, long seed, long seconds)
+            throws IOException, InterruptedException {
         Path inputs = Files.createDirectories(KEPT.resolve(target.format()));
         int number = 0;
-        for (byte[] seed : target.seeds()) {
-            Files.write(inputs.resolve("seed-" + number++), seed);
+        for (byte[] valid : target.seeds()) {
+            Files.write(inputs.resolve("seed-" + number++), valid);
         }
         Path log = KEPT.resolve(target.format() + ".log");
         Process process =
-                new ProcessBuilder(command(target, inputs))
+                new ProcessBuilder(command(target, inputs, seed, seconds))
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();
@@ -83,16 +76,22 @@ public final class JazzerRun {
                 Locale.ROOT, "jazzer %-12s %s inputs\n", target.format(), executed(lines));
     }
 
-    private static List<String> command(FuzzTarget target, Path inputs) {
+    /** Returns whether this is the JVM that {@link #of} starts. */
+    static boolean isThisJvm() {
+        return System.getProperty("sun.java.command", "").startsWith(JAZZER);
+    }
+
+    private static List<String> command(FuzzTarget target, Path inputs, long seed, long seconds) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-ea", "-Xmx1g", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(List.of("-XX:+EnableDynamicAgentLoading", "-Xshare:auto"));
-        command.add("-Dlogkv.fuzz.besides=" + BYTES_BESIDES);
+
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), JAZZER));
         command.add("--target_class=" + target.entry().getName());
         command.add("--instrumentation_includes=dev.logkv.**");
-        command.addAll(List.of("-runs=" + RUNS, "-max_total_time=" + SECONDS));
+        command.add(seconds == 0 ? "-runs=" + RUNS : "-max_total_time=" + seconds);
+        command.add("-seed=" + (seed + 1)); // 0 asks for a random seed
         command.addAll(Arrays.asList("-print_final_stats=1", "-timeout=" + INPUT_SECONDS_MAX));
         command.add("-max_len=" + INPUT_BYTES_MAX);
         command.add("-artifact_prefix=" + KEPT.resolve(target.format() + "-"));

@@ -2,6 +2,7 @@ package dev.logkv.kafka.streams.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +16,10 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -31,19 +32,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the same random application on RocksDB's stores and on LogKV's. Output, changelogs, query
  * results and positions must be equal, in the same order.
- *
- * <p>The system property {@code logkv.seeds} sets the number of seeds for each shape, {@code
- * logkv.seed} the first, and {@code logkv.shape} selects one shape. {@code logkv.steps} is the
- * number of input records in a run, more than 40.
  */
 @Tag("slow")
+@Tag("core")
 @DisabledIfSystemProperty(
         named = "user.language.format",
         matches = "ar",
         disabledReason = "Kafka Streams rejects its own node names with Arabic digits")
 class DifferentialTest {
 
-    private static final int STEPS = Integer.getInteger("logkv.steps", Effort.of(50, 90));
+    /** The number of input records in a run, more than 40. */
+    private static final int STEPS = Effort.of(50, 90);
 
     /**
      * Beyond every retention. Not further, because Kafka's caches visit each segment on the way.
@@ -65,16 +64,27 @@ class DifferentialTest {
         }
     }
 
+    /** Each seed runs every shape that {@code -Dlogkv.only} selects. */
     static Stream<Arguments> runs() {
-        long first = Long.getLong("logkv.seed", 0);
-        String only = System.getProperty("logkv.shape");
-        return LongStream.range(first, first + Long.getLong("logkv.seeds", Effort.of(1, 10)))
-                .boxed()
-                .flatMap(
-                        seed ->
-                                Stream.of(Shape.values())
-                                        .filter(shape -> only == null || shape.name().equals(only))
-                                        .map(shape -> Arguments.of(shape, seed)));
+        List<Shape> shapes =
+                Stream.of(Shape.values()).filter(shape -> Effort.selects(shape.name())).toList();
+        int count = shapes.size();
+        assertThat(shapes).as("shapes named %s", Effort.only()).isNotEmpty();
+        return Budget.start(count)
+                .rounds()
+                .mapToObj(
+                        run ->
+                                Arguments.of(
+                                        shapes.get((int) (run % count)),
+                                        Effort.seed(0) + run / count));
+    }
+
+    /** The short run, of the shape that the seed selects. */
+    @Test
+    void results_ofOneShape_equalThoseOfRocksDB() {
+        long seed = Effort.seed(0);
+        results_equalThoseOfRocksDB(
+                Shape.values()[Math.floorMod(seed, Shape.values().length)], seed);
     }
 
     @ParameterizedTest(name = "{0}, seed {1}")
@@ -93,7 +103,9 @@ class DifferentialTest {
         List<String> steps =
                 expected.subList(0, same).stream().filter(line -> line.startsWith("#")).toList();
         assertThat(actual.subList(same, Math.min(same + 1, actual.size())))
-                .as("%s, seed %d, after\n%s\n", shape, seed, String.join("\n", steps))
+                .as(
+                        "-Dlogkv.only=%s -Dlogkv.seed=%d, after\n%s\n",
+                        shape, seed, String.join("\n", steps))
                 .isEqualTo(expected.subList(same, Math.min(same + 1, expected.size())));
         assertThat(expected).anyMatch(line -> line.contains("-changelog "));
     }

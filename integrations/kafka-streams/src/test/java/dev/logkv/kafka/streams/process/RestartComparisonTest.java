@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("broker")
 class RestartComparisonTest {
 
-    private static final int KEYS = Integer.getInteger("logkv.restart.keys", 1_000_000);
-    private static final int KILLS = Integer.getInteger("logkv.restart.kills", 3);
+    private static final int KEYS = 1_000_000;
+    private static final int KILLS = 3;
 
     @TempDir private Path directory;
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that it pins.
  */
 @Tag("slow")
+@Tag("core")
 public class HoldCrashTest {
 
     private static final int IMAGES_MAX = 12;
