@@ -111,12 +111,5 @@
                 </dependency>
             </dependencies>
         </profile>
-        <profile>
-            <id>crash</id>
-            <properties>
-                <!-- With -Dlogkv.shapes.full=true, one transaction holds two million steps. -->
-                <test.jvm.args>-XX:-DoEscapeAnalysis -Xmx3g -Dlogkv.shapes.ratio=10</test.jvm.args>
-            </properties>
-        </profile>
     </profiles>
 </project>

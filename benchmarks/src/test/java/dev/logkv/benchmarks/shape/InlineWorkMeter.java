@@ -27,8 +27,7 @@ public final class InlineWorkMeter implements WorkMeter {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     @Override
-    public Work run(
-            String shape, int steps, Path directory, boolean compactEarly, Predicate<Work> stop) {
+    public Work run(String shape, int steps, Path directory, Predicate<Work> stop) {
         var counter = new WorkCounter();
         var scheduler = new InlineScheduler(counter);
         InstantSource clock = () -> START.plusMillis(scheduler.millis());
@@ -40,7 +39,7 @@ public final class InlineWorkMeter implements WorkMeter {
                         new SplittableRandom(1),
                         Arena::allocate);
         Options options = Options.builder().syncInterval(Duration.ZERO).build();
-        LogKV db = StoreOpener.open(environment, directory, options, tree(options, compactEarly));
+        LogKV db = StoreOpener.open(environment, directory, options, tree(options));
         try (var store = new Fixture(Engines.of(db, directory), clock, steps)) {
             IntConsumer step = Shapes.named(shape).setup().apply(store);
             long visitsBefore = counter.visits();
@@ -67,10 +66,9 @@ public final class InlineWorkMeter implements WorkMeter {
      * Smaller segments would also bring compactions forward, but they would limit the size of a
      * memtable, and so hide any cost that grows with it.
      */
-    private static TreeShape tree(Options options, boolean compactEarly) {
+    private static TreeShape tree(Options options) {
         TreeShape usual = TreeShape.of(options.tableBytes());
-        int runsPerLevel = compactEarly ? EARLY_RUNS_PER_LEVEL : usual.runsPerLevel();
         return new TreeShape(
-                usual.tableBytes(), runsPerLevel, usual.upperLevels(), usual.blockBytes());
+                usual.tableBytes(), EARLY_RUNS_PER_LEVEL, usual.upperLevels(), usual.blockBytes());
     }
 }

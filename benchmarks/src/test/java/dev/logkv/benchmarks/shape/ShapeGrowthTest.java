@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.logkv.benchmarks.shape.WorkMeter.Work;
+import dev.logkv.build.Effort;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,12 +23,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ShapeGrowthTest {
 
-    private static final boolean FULL = Boolean.getBoolean("logkv.shapes.full");
-
-    private static final int SMALL_STEPS = FULL ? 20_000 : 4_000;
+    private static final int SMALL_STEPS = 4_000;
 
     /** The large run's steps per step of the small run. Must exceed the growth limit clearly. */
-    private static final int SIZE_RATIO = FULL ? 100 : Integer.getInteger("logkv.shapes.ratio", 4);
+    private static final int SIZE_RATIO = Effort.of(4, 10);
 
     private static final int GROWTH_MAX = 2;
 
@@ -58,15 +57,14 @@ class ShapeGrowthTest {
     void workPerStep_longRun_isAtMostTwiceThatOfAShortRun(String shape, @TempDir Path directory) {
         int smallSteps = Math.max(SMALL_STEPS, Shapes.named(shape).stepsMin());
         int largeSteps = SIZE_RATIO * smallSteps;
-        meter.run(shape, WARM_UP_STEPS, directory.resolve("warm-up"), !FULL, _ -> false);
+        meter.run(shape, WARM_UP_STEPS, directory.resolve("warm-up"), _ -> false);
 
-        Work small = meter.run(shape, smallSteps, directory.resolve("small"), !FULL, _ -> false);
+        Work small = meter.run(shape, smallSteps, directory.resolve("small"), _ -> false);
         Work large =
                 meter.run(
                         shape,
                         largeSteps,
                         directory.resolve("large"),
-                        !FULL,
                         work -> isLost(work, largeSteps, small));
 
         String counts = "%s: %s; then %s".formatted(shape, small, large);
@@ -89,7 +87,6 @@ class ShapeGrowthTest {
     }
 
     static List<String> shapes() {
-        String names = System.getProperty("logkv.shapes.names");
-        return names == null ? Shapes.names() : List.of(names.split(","));
+        return Shapes.names().stream().filter(Effort::selects).toList();
     }
 }

@@ -30,8 +30,7 @@ public interface WorkMeter {
     /**
      * Runs a shape on a new store. The same arguments give the same flushes and compactions.
      *
-     * @param compactEarly whether to compact after fewer flushes than by default
      * @param stop is asked every few steps whether to end the run early
      */
-    Work run(String shape, int steps, Path directory, boolean compactEarly, Predicate<Work> stop);
+    Work run(String shape, int steps, Path directory, Predicate<Work> stop);
 }
