@@ -35,6 +35,13 @@ build_commit() {
     rm -rf "$work"
 }
 
+if [ "${1:-}" = speed ]; then
+    shift
+    # shellcheck source=/dev/null
+    . benchmarks/speed.sh
+    speed "$@"
+fi
+
 if [ "${1:-}" = micro ]; then
     shift
     build benchmarks/micro

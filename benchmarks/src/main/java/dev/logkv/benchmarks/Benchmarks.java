@@ -5,6 +5,7 @@ import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.record.RecordCommand;
 import dev.logkv.benchmarks.server.ClusterCommand;
 import dev.logkv.benchmarks.server.ServerCommand;
+import dev.logkv.benchmarks.speed.SpeedCommand;
 import dev.logkv.benchmarks.workload.Families;
 import dev.logkv.benchmarks.workload.Family;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class Benchmarks {
     static CommandLine commandLine() {
         CommandLine root = Preset.CUSTOM.command();
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
+        root.addSubcommand(new SpeedCommand());
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());

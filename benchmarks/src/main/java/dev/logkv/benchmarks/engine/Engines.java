@@ -42,7 +42,12 @@ public final class Engines {
 
     /** Adapts a LogKV store that is open in a directory. Closing the engine closes the store. */
     public static Engine of(LogKV db, Path directory) {
-        return new LogKVEngine(db, directory, LogKVEngine.WATCH);
+        return of(db, directory, LogKVEngine.WATCH);
+    }
+
+    /** Adapts an open store, which counts as settled after it has been idle for this long. */
+    public static Engine of(LogKV db, Path directory, Duration watch) {
+        return new LogKVEngine(db, directory, watch);
     }
 
     /** Returns LogKV, whose {@link Engine#settle} returns after it has been idle for this long. */

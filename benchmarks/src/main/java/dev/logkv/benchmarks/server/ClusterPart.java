@@ -36,14 +36,16 @@ abstract class ClusterPart extends Part {
                         System.getenv().getOrDefault(JAVA_OPTIONS, ""),
                         nodeOptions,
                         javaOptions);
-        var cluster = new LocalCluster(this, sandbox, List.of("env", JAVA_OPTIONS + "=" + options));
+        var cluster =
+                new LocalCluster(sandbox, program(ServerKind.LOGKV), () -> node(sandbox, options));
         cluster.found(shards);
-        while (cluster.nodes().size() < REPLICAS) {
-            cluster.join();
-        }
-        if (shards > 1) {
-            cluster.rebalance();
-        }
         return cluster;
+    }
+
+    private Server node(Sandbox sandbox, String options) throws IOException {
+        List<String> prefix = List.of("env", JAVA_OPTIONS + "=" + options);
+        Server node = server(sandbox, ServerKind.LOGKV, false, prefix);
+        node.addArguments("--raft-port", Integer.toString(nextPort()));
+        return node;
     }
 }

@@ -16,9 +16,9 @@ import java.util.StringJoiner;
  * A blocking RESP2 client for ASCII data, with pipelining. A reply is read as text: an array is its
  * elements separated by spaces, and a null is {@value #NIL}. Error replies throw. Not thread-safe.
  */
-final class Connection implements Closeable {
+public final class Connection implements Closeable {
 
-    static final String NIL = "(nil)";
+    public static final String NIL = "(nil)";
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -42,7 +42,7 @@ final class Connection implements Closeable {
         }
     }
 
-    Connection(InputStream in, OutputStream out) {
+    public Connection(InputStream in, OutputStream out) {
         this.in = new BufferedInputStream(in, BUFFER_BYTES);
         this.out = out;
     }
@@ -76,14 +76,14 @@ final class Connection implements Closeable {
     }
 
     /** Buffers a command until {@link #flush}. */
-    void send(String... command) {
+    public void send(String... command) {
         unsent.append('*').append(command.length).append("\r\n");
         for (String word : command) {
             unsent.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
         }
     }
 
-    void flush() throws IOException {
+    public void flush() throws IOException {
         out.write(unsent.toString().getBytes(StandardCharsets.ISO_8859_1));
         unsent.setLength(0);
     }
@@ -96,7 +96,7 @@ final class Connection implements Closeable {
         }
     }
 
-    String read() throws IOException {
+    public String read() throws IOException {
         String line = readLine();
         String rest = line.substring(Math.min(1, line.length()));
         return switch (line.isEmpty() ? ' ' : line.charAt(0)) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 
 /** The string keys of redis-benchmark's key space, each with a pseudo-random value of its own. */
-record Dataset(int valueBytes) {
+public record Dataset(int valueBytes) {
 
     /** Two batches are in flight, so that the client and the server work at the same time. */
     private static final int KEYS_PER_BATCH = 500;
@@ -13,7 +13,7 @@ record Dataset(int valueBytes) {
     private static final int BITS_PER_CHARACTER = 6;
 
     /** Returns the value of a key: printable ASCII with six random bits per byte. */
-    String value(int index) {
+    public String value(int index) {
         var random = new SplittableRandom(index);
         var value = new byte[valueBytes];
         long bits = 0;

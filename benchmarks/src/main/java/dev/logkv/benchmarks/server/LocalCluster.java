@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** LogKV nodes on loopback, started and administered as an operator would. Not thread-safe. */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
 
     /** The time limit of steps that copy data. */
     static final Duration COPY_TIMEOUT = Duration.ofMinutes(20);
@@ -19,25 +19,37 @@ final class LocalCluster implements AutoCloseable {
     /** A node refreshes its status more often than this. */
     private static final Duration STATUS_AGE = Duration.ofMillis(300);
 
-    private final Part part;
     private final Sandbox sandbox;
-    private final List<String> prefix;
+    private final String logkv;
+    private final NodeFactory factory;
     private final List<Server> nodes = new CopyOnWriteArrayList<>();
 
-    /** The prefix is put before the nodes' command lines. */
-    LocalCluster(Part part, Sandbox sandbox, List<String> prefix) {
-        this.part = part;
+    /** Returns a node that has its client and Raft ports, and is not started yet. */
+    public interface NodeFactory {
+        Server create() throws IOException;
+    }
+
+    /** Creates a cluster without nodes, which the launcher {@code logkv} administers. */
+    public LocalCluster(Sandbox sandbox, String logkv, NodeFactory factory) {
         this.sandbox = sandbox;
-        this.prefix = prefix;
+        this.logkv = logkv;
+        this.factory = factory;
     }
 
     /** Returns a thread-safe view of the nodes. */
-    List<Server> nodes() {
+    public List<Server> nodes() {
         return Collections.unmodifiableList(nodes);
     }
 
-    void found(int shards) throws IOException, InterruptedException {
+    /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
+    public void found(int shards) throws IOException, InterruptedException {
         add("--cluster-init", "--shards", Integer.toString(shards));
+        while (nodes.size() < ClusterPart.REPLICAS) {
+            join();
+        }
+        if (shards > 1) {
+            rebalance();
+        }
     }
 
     Server join() throws IOException, InterruptedException {
@@ -46,7 +58,6 @@ final class LocalCluster implements AutoCloseable {
 
     /** Runs {@code logkv cluster rebalance} to its end. */
     void rebalance() throws IOException, InterruptedException {
-        String logkv = part.program(ServerKind.LOGKV);
         sandbox.run(List.of(logkv, "cluster", "rebalance", "--server", contact()), COPY_TIMEOUT);
         awaitSettled();
     }
@@ -68,7 +79,7 @@ final class LocalCluster implements AutoCloseable {
                 });
     }
 
-    Server leader(int shard) throws IOException, InterruptedException {
+    public Server leader(int shard) throws IOException, InterruptedException {
         int port = awaitSettled().leaderPort(shard);
         return nodes.stream().filter(node -> node.port() == port).findFirst().orElseThrow();
     }
@@ -90,7 +101,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until every replica has applied what the most advanced one had a moment before. */
-    void awaitApplied() throws IOException, InterruptedException {
+    public void awaitApplied() throws IOException, InterruptedException {
         Poll.until(
                 "the replicas to catch up",
                 COPY_TIMEOUT,
@@ -138,8 +149,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private Server add(String... options) throws IOException, InterruptedException {
-        Server node = part.server(sandbox, ServerKind.LOGKV, false, prefix);
-        node.addArguments("--raft-port", Integer.toString(part.nextPort()));
+        Server node = factory.create();
         node.start(options);
         nodes.add(node);
         awaitSettled();

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Locale;
 
 /** The names of enum constants on the command line. */
-final class Names {
+public final class Names {
 
     private Names() {}
 
-    static String of(Enum<?> constant) {
+    public static String of(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the choices that a comma-separated list or "all" selects, in declaration order. */
-    static <E extends Enum<E>> List<E> select(String noun, String list, List<E> choices) {
+    public static <E extends Enum<E>> List<E> select(String noun, String list, List<E> choices) {
         if (list.equals("all")) {
             return choices;
         }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What the benchmarks of servers share: options, the sandbox, the report and the exit code. */
-abstract class Part implements Callable<Integer> {
+public abstract class Part implements Callable<Integer> {
 
     /** The first call of the launcher in a checkout builds it. */
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
@@ -154,7 +154,7 @@ abstract class Part implements Callable<Integer> {
         progress(failures.getLast());
     }
 
-    static void requireRange(String option, double value, double min, double max) {
+    public static void requireRange(String option, double value, double min, double max) {
         if (!(value >= min && value <= max)) {
             var format = NumberFormat.getInstance(Locale.ROOT);
             throw new IllegalArgumentException(

@@ -14,7 +14,7 @@ import java.util.List;
  * Owns the child processes and the temporary directory of a run. Closing it, which a shutdown hook
  * also does, kills the processes, removes the control groups and deletes the directory.
  */
-final class Sandbox implements AutoCloseable {
+public final class Sandbox implements AutoCloseable {
 
     private static final int QUOTED_LINES_MAX = 5;
 
@@ -25,10 +25,10 @@ final class Sandbox implements AutoCloseable {
     private boolean closed;
 
     /** A child process, and the file that receives its standard output and error. */
-    record Child(String name, Process process, Path log) {
+    public record Child(String name, Process process, Path log) {
 
         /** Returns an exception that ends with the last lines of the output. */
-        IOException failure(String what) throws IOException {
+        public IOException failure(String what) throws IOException {
             List<String> lines = output().lines().filter(line -> !line.isBlank()).toList();
             int from = Math.max(0, lines.size() - QUOTED_LINES_MAX);
             return new IOException(
@@ -39,12 +39,12 @@ final class Sandbox implements AutoCloseable {
                             + String.join(" / ", lines.subList(from, lines.size())));
         }
 
-        String output() throws IOException {
+        public String output() throws IOException {
             return Files.readString(log, StandardCharsets.ISO_8859_1);
         }
 
         /** Sends SIGKILL to the process and its descendants, and waits for the process. */
-        void kill() {
+        public void kill() {
             Sandbox.kill(process);
         }
     }
@@ -54,7 +54,7 @@ final class Sandbox implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    static Sandbox create(Path parent, Duration timeout) {
+    public static Sandbox create(Path parent, Duration timeout) {
         try {
             Path directory =
                     Files.createTempDirectory(Files.createDirectories(parent), "logkv-benchmarks-");
@@ -67,11 +67,11 @@ final class Sandbox implements AutoCloseable {
     }
 
     /** Returns the time limit of a single step. */
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 
-    synchronized Path newDirectory() throws IOException {
+    public synchronized Path newDirectory() throws IOException {
         checkOpen();
         return Files.createTempDirectory(directory, "store-");
     }
@@ -83,7 +83,7 @@ final class Sandbox implements AutoCloseable {
         return groups.getLast();
     }
 
-    synchronized Child start(String name, List<String> command) throws IOException {
+    public synchronized Child start(String name, List<String> command) throws IOException {
         checkOpen();
         Path log = Files.createTempFile(directory, "output-", ".txt");
         Process process =

@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A server process with its directory and loopback port. It can be restarted. Not thread-safe. */
-final class Server {
+public final class Server {
 
     static final String HOST = "127.0.0.1";
 
     private static final InetAddress ADDRESS = InetAddress.ofLiteral(HOST);
 
     /** The unit of the times in {@code /proc/PID/stat}, which is fixed on Linux. */
-    private static final double TICKS_PER_SECOND = 100;
+    public static final double TICKS_PER_SECOND = 100;
 
     private static final Duration START_POLL = Duration.ofMillis(5);
     private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
@@ -48,7 +48,7 @@ final class Server {
     }
 
     /** Reserves a new directory. */
-    static Server create(
+    public static Server create(
             Sandbox sandbox, ServerKind kind, List<String> program, boolean sync, int port)
             throws IOException {
         Path directory = sandbox.newDirectory();
@@ -58,7 +58,7 @@ final class Server {
     }
 
     /** Checks that a port is free and returns it; port 0 selects a free one. */
-    static int freePort(int port) throws IOException {
+    public static int freePort(int port) throws IOException {
         try (var socket = new ServerSocket(port, 1, ADDRESS)) {
             return socket.getLocalPort();
         } catch (BindException e) {
@@ -71,7 +71,7 @@ final class Server {
         return new InetSocketAddress(ADDRESS, port);
     }
 
-    static String url(int port) {
+    public static String url(int port) {
         return "http://" + HOST + ":" + port;
     }
 
@@ -79,7 +79,7 @@ final class Server {
         return kind;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
@@ -88,11 +88,11 @@ final class Server {
     }
 
     /** Adds arguments for every later start. */
-    void addArguments(String... arguments) {
+    public void addArguments(String... arguments) {
         command.addAll(List.of(arguments));
     }
 
-    long pid() {
+    public long pid() {
         return child().process().pid();
     }
 
@@ -105,7 +105,7 @@ final class Server {
     }
 
     /** Starts the process with further arguments, and waits until it answers PING. */
-    void start(String... arguments) throws IOException, InterruptedException {
+    public void start(String... arguments) throws IOException, InterruptedException {
         long began = System.nanoTime();
         launch(arguments);
         while (true) {
@@ -132,20 +132,20 @@ final class Server {
     }
 
     /** Sends SIGKILL, if the server was started, and waits for the exit. */
-    void kill() {
+    public void kill() {
         if (child != null) {
             child.kill();
         }
     }
 
     /** Throws an exception with the exit code and last output if the process has ended. */
-    void checkAlive() throws IOException {
+    public void checkAlive() throws IOException {
         if (!child().process().isAlive()) {
             throw child().failure("exited with code " + child().process().exitValue());
         }
     }
 
-    Connection connect() throws IOException {
+    public Connection connect() throws IOException {
         return Connection.open(address(port), sandbox.timeout());
     }
 
@@ -160,7 +160,7 @@ final class Server {
     }
 
     /** Waits until background work has ended; returns false if the limit came first. */
-    boolean settle(Duration limit) throws IOException, InterruptedException {
+    public boolean settle(Duration limit) throws IOException, InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < limit.toNanos()) {
             long before = cpuTicks();
@@ -214,7 +214,7 @@ final class Server {
     }
 
     /** Returns the sum of utime, stime, cutime and cstime in a {@code /proc/PID/stat}. */
-    static long parseCpuTicks(String stat) {
+    public static long parseCpuTicks(String stat) {
         // The second field is the program's name, which may contain spaces and parentheses.
         String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return Arrays.stream(fromThird, 11, 15).mapToLong(Long::parseLong).sum();

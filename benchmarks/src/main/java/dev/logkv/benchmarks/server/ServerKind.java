@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The measured servers and their settings. */
-enum ServerKind {
+public enum ServerKind {
     LOGKV("LogKV"),
     REDIS("Redis"),
     KVROCKS("Kvrocks"),

@@ -14,7 +14,8 @@ import java.nio.file.Path;
  * @param writtenBytes bytes dirtied in the page cache, also through mappings, or written directly
  * @param readBytes bytes read from disk
  */
-record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
+public record ProcessFigures(
+        long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
 
     private static final Path MEMORY = Path.of("/proc/self/smaps_rollup");
     private static final Path IO = Path.of("/proc/self/io");
@@ -34,6 +35,11 @@ record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes
             System.gc();
         }
         return now();
+    }
+
+    /** Returns the {@link #writtenBytes} of another process. */
+    public static long writtenBytesOf(long pid) {
+        return figure(Path.of("/proc", Long.toString(pid), "io"), "write_bytes:");
     }
 
     private static long figure(Path file, String name) {

@@ -19,6 +19,15 @@ public final class Trees {
         }
     }
 
+    /** Copies the files below a directory into another. */
+    public static void copy(Path from, Path to) throws IOException {
+        for (Path file : files(from)) {
+            Path copy = to.resolve(from.relativize(file));
+            Files.createDirectories(copy.resolveSibling(""));
+            Files.copy(file, copy);
+        }
+    }
+
     /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {

@@ -1,0 +1,76 @@
+package dev.logkv.benchmarks.speed;
+
+import dev.logkv.benchmarks.server.Server;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** One judged number: a cost per operation of a workload, in a new process or in a warm one. */
+record Figure(Workload workload, boolean isWarm, Cost cost) {
+
+    /** The resolution of CPU times, which a tiny run may not reach. */
+    private static final double TICK_SECONDS = 1 / Server.TICKS_PER_SECOND;
+
+    /** The costs that are judged. */
+    enum Cost {
+        CPU("CPU us", 0, 0.04),
+        ALLOCATED("allocated bytes", 16, 0.01),
+        WRITTEN("written bytes", 16, 0.03);
+
+        final String title;
+
+        /** Is added to both builds' costs, so that a change from 1 to 2 bytes is no loss. */
+        final double offset;
+
+        /** The usual standard deviation of a pair's log ratio, when the builds are equal. */
+        final double deviation;
+
+        Cost(String title, double offset, double deviation) {
+            this.title = title;
+            this.offset = offset;
+            this.deviation = deviation;
+        }
+    }
+
+    static List<Figure> of(Workload workload) {
+        var figures = new ArrayList<Figure>();
+        for (Cost cost : Cost.values()) {
+            figures.add(new Figure(workload, false, cost));
+            figures.add(new Figure(workload, true, cost));
+        }
+        return figures;
+    }
+
+    /** Judges the figure by those of the samples that belong to its workload. */
+    Estimate estimate(List<Sample> samples) {
+        double[] checkout = values(samples, Sample.Phase::checkout);
+        double[] base = values(samples, Sample.Phase::base);
+        var ratios = new double[checkout.length];
+        for (int i = 0; i < ratios.length; i++) {
+            ratios[i] = (checkout[i] + cost.offset) / (base[i] + cost.offset);
+        }
+        return Estimate.of(ratios, cost.deviation);
+    }
+
+    /** Returns one build's cost per operation in each of the workload's samples. */
+    double[] values(List<Sample> samples, Function<Sample.Phase, Usage> build) {
+        return samples.stream()
+                .filter(sample -> sample.workload() == workload)
+                .map(sample -> isWarm ? sample.warm() : sample.cold())
+                .mapToDouble(phase -> amount(build.apply(phase)) / phase.operations())
+                .toArray();
+    }
+
+    /** Compilation is a cost of a new process. What remains of it later is only noise. */
+    private double amount(Usage usage) {
+        return switch (cost) {
+            case CPU ->
+                    1e6
+                            * Math.max(
+                                    TICK_SECONDS,
+                                    usage.cpuSeconds() - (isWarm ? usage.compilerSeconds() : 0));
+            case ALLOCATED -> (double) usage.allocatedBytes();
+            case WRITTEN -> (double) usage.writtenBytes();
+        };
+    }
+}

@@ -1,0 +1,80 @@
+package dev.logkv.benchmarks.speed;
+
+import dev.logkv.benchmarks.speed.Estimate.Verdict;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the workload of the next pair. Each gets two pairs. More go to the workloads that are in
+ * doubt, as long as the pair is expected to end in time.
+ *
+ * @param seconds the time limit, which only a suspected loss may exceed
+ */
+record Schedule(List<Workload> workloads, double seconds) {
+
+    private static final int PAIRS_MIN = 2;
+
+    /** A suspected loss that may be a visible one extends the time limit by this factor. */
+    private static final double OVERTIME = 1.6;
+
+    /** Why a workload needs another pair, the most urgent reason first. */
+    private enum Need {
+        FIRST_PAIRS(Double.POSITIVE_INFINITY),
+        LARGE_SUSPECT(OVERTIME),
+        NOISE(1),
+        SMALL_SUSPECT(1),
+        NONE(Double.NEGATIVE_INFINITY);
+
+        /** The multiple of the time limit by which the pair must end. */
+        final double deadline;
+
+        Need(double deadline) {
+            this.deadline = deadline;
+        }
+    }
+
+    Optional<Workload> next(List<Sample> samples) {
+        double spent = samples.stream().mapToDouble(Sample::seconds).sum();
+        return workloads.stream()
+                .filter(
+                        workload ->
+                                (spent + pairSeconds(workload, samples)) / seconds
+                                        <= need(workload, samples).deadline)
+                .min(
+                        Comparator.comparing((Workload workload) -> need(workload, samples))
+                                .thenComparingLong(workload -> pairs(workload, samples)));
+    }
+
+    static long pairs(Workload workload, List<Sample> samples) {
+        return samples.stream().filter(sample -> sample.workload() == workload).count();
+    }
+
+    private static double pairSeconds(Workload workload, List<Sample> samples) {
+        return samples.stream()
+                .filter(sample -> sample.workload() == workload)
+                .mapToDouble(Sample::seconds)
+                .average()
+                .orElse(0);
+    }
+
+    private static Need need(Workload workload, List<Sample> samples) {
+        if (pairs(workload, samples) < PAIRS_MIN) {
+            return Need.FIRST_PAIRS;
+        }
+        List<Estimate> estimates =
+                Figure.of(workload).stream().map(figure -> figure.estimate(samples)).toList();
+        if (estimates.stream().anyMatch(estimate -> estimate.verdict() == Verdict.LOSS)) {
+            return Need.NONE;
+        }
+        return estimates.stream().map(Schedule::need).min(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    private static Need need(Estimate estimate) {
+        return switch (estimate.verdict()) {
+            case SUSPECT -> estimate.isClear() ? Need.SMALL_SUSPECT : Need.LARGE_SUSPECT;
+            case NOISY -> Need.NOISE;
+            case LOSS, OK, GAIN -> Need.NONE;
+        };
+    }
+}

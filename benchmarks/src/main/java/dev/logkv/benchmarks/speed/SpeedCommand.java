@@ -1,0 +1,150 @@
+package dev.logkv.benchmarks.speed;
+
+import dev.logkv.benchmarks.server.Names;
+import dev.logkv.benchmarks.server.Part;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.suite.ReportFiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code speed} subcommand. {@code speed.sh} builds both sides, and passes the hidden options.
+ */
+@Command(
+        name = "speed",
+        description = "Whether this checkout is slower than a commit, by default the last release.",
+        customSynopsis =
+                "benchmarks/run.sh speed [COMMIT | DIRECTORY] [--seed-loss get|put|set] [OPTIONS]",
+        footer =
+                "\nExit codes: 0 no loss was found; 1 a loss, a wrong result or a failed process;"
+                        + " 2 invalid arguments or a failed build.",
+        showDefaultValues = true,
+        sortOptions = false)
+public final class SpeedCommand implements Callable<Integer> {
+
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+    private static final int SECONDS_PER_WORKLOAD = 60;
+    private static final int SECONDS_MAX = 300;
+
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--only",
+            paramLabel = "A,B",
+            description = "Workloads: put, get, scan, set, mix, cluster.")
+    private String only = "all";
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "SECONDS",
+            description =
+                    "Time for pairs; a suspected loss gets 60 %% more. Default: 60 for each"
+                            + " workload, and at most 300.")
+    private @Nullable Integer seconds;
+
+    @Option(
+            names = "--scale",
+            paramLabel = "X",
+            description = "Factor of the data and of the operations.")
+    private double scale = 1;
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "Where the temporary stores are created.")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(names = "--output", paramLabel = "DIR", description = "Receives the report.")
+    private Path output = Path.of("benchmarks/target/speed-report");
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    boolean help;
+
+    /** Only checks the options, so that a mistake does not wait for the builds. */
+    @Option(names = "--check", hidden = true)
+    private boolean isCheck;
+
+    @Option(names = "--checkout", hidden = true)
+    private Path checkout = Path.of(".");
+
+    @Option(names = "--base", hidden = true)
+    private Path base = Path.of(".");
+
+    @Option(names = "--base-name", hidden = true)
+    private String baseName = "the base";
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<Workload> workloads = Names.select("workload", only, List.of(Workload.values()));
+        int limit =
+                seconds != null
+                        ? seconds
+                        : Math.min(SECONDS_PER_WORKLOAD * workloads.size(), SECONDS_MAX);
+        Part.requireRange("--seconds", limit, 1, 86_400);
+        Part.requireRange("--scale", scale, 0.001, 20);
+        if (isCheck) {
+            return ExitCode.OK;
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        List<Sample> samples;
+        try (var sandbox = Sandbox.create(directory, STEP_TIMEOUT)) {
+            var builds =
+                    new Pair.Builds(
+                            sandbox, built(checkout), built(base), sandbox.newDirectory(), scale);
+            samples = measure(builds, new Schedule(workloads, limit), out);
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("FAILED: " + e.getMessage());
+            return ExitCode.SOFTWARE;
+        }
+        var report = new SpeedReport(baseName, workloads, samples);
+        new ReportFiles("speed", report.text(), "", Map.of("base", baseName, "samples", samples))
+                .write(output, directory);
+        out.println("\n" + report.text() + "report: " + output.resolve(ReportFiles.REPORT));
+        out.println(report.counts());
+        return report.hasLoss() ? ExitCode.SOFTWARE : ExitCode.OK;
+    }
+
+    private static List<Sample> measure(Pair.Builds builds, Schedule schedule, PrintWriter out)
+            throws IOException, InterruptedException {
+        var samples = new ArrayList<Sample>();
+        for (Optional<Workload> next = schedule.next(samples);
+                next.isPresent();
+                next = schedule.next(samples)) {
+            Workload workload = next.get();
+            long pairs = Schedule.pairs(workload, samples);
+            out.printf(Locale.ROOT, "%-7s pair %d: ", Names.of(workload), pairs + 1).flush();
+            Sample sample = Pair.run(builds, workload, pairs % 2 == 1);
+            samples.add(sample);
+            out.printf(
+                    Locale.ROOT,
+                    "%4.1f s, CPU ratio %.2f cold and %.2f warm\n",
+                    sample.seconds(),
+                    new Figure(workload, false, Figure.Cost.CPU).estimate(List.of(sample)).ratio(),
+                    new Figure(workload, true, Figure.Cost.CPU).estimate(List.of(sample)).ratio());
+        }
+        return samples;
+    }
+
+    /** Without this check, the class path would silently fall back to the benchmarks' engine. */
+    private static Path built(Path build) {
+        if (!Files.isRegularFile(build.resolve(EngineInstance.JAR))) {
+            throw new IllegalArgumentException(build + " has no " + EngineInstance.JAR);
+        }
+        return build.toAbsolutePath();
+    }
+}
