@@ -32,8 +32,13 @@ final class EngineInstance implements Instance {
 
     private static final int ENTRIES = 500_000;
 
-    /** A fill settles this often, so that the store always ends with the same runs. */
-    private static final int FILL_PARTS = 20;
+    /** The store for reads has this many small runs above its oldest one. */
+    private static final int NEWER_RUNS = 3;
+
+    private static final int PART_OF_NEWER_RUN = 20;
+
+    /** Fewer puts than fill a store's first segment. */
+    private static final int FIRST_PUTS = 1_500;
 
     /** Each slice of reads begins with these puts, so that the memtable is never empty. */
     private static final int PUTS_BEFORE_READS = 16;
@@ -45,12 +50,13 @@ final class EngineInstance implements Instance {
     private final Path directory;
     private @Nullable Worker worker;
     private long writtenBytes;
+    private int puts;
 
     EngineInstance(Setup setup, Step step, int operationsPerSlice) throws IOException {
         this.setup = setup;
         this.step = step;
         this.operations = setup.scaled(operationsPerSlice);
-        this.entries = setup.scaled(ENTRIES / FILL_PARTS) * FILL_PARTS;
+        this.entries = setup.scaled(ENTRIES);
         this.directory = setup.sandbox().newDirectory();
     }
 
@@ -67,12 +73,10 @@ final class EngineInstance implements Instance {
         settle();
     }
 
-    /** Puts wait for their background work, so that the same flushes and compactions always run. */
     @Override
     public int slice() throws IOException {
         if (step == Step.PUT) {
-            worker().run(Step.PUT, operations);
-            settle();
+            put(operations);
         } else {
             worker().run(Step.PUT, PUTS_BEFORE_READS);
             worker().run(step, operations);
@@ -108,12 +112,31 @@ final class EngineInstance implements Instance {
         Trees.delete(directory);
     }
 
+    /**
+     * Waits for background work at least once per segment, so that timing does not decide which
+     * compactions run. The first segments are small.
+     */
+    private void put(int count) throws IOException {
+        int end = puts + count;
+        while (puts < end) {
+            int part = Math.min(end - puts, Math.max(FIRST_PUTS, puts / 2));
+            worker().run(Step.PUT, part);
+            settle();
+            puts += part;
+        }
+    }
+
+    /** Makes the runs explicitly, because chance would give the two builds different ones. */
     private void fill(Path store) throws IOException {
         try (Worker filler = launch(List.of(), store, 0)) {
-            for (int part = 0; part < FILL_PARTS; part++) {
-                filler.run(Step.PUT, entries / FILL_PARTS);
-                filler.run(Step.SETTLE, 0);
+            int runEntries = entries / PART_OF_NEWER_RUN;
+            filler.run(Step.PUT, entries - NEWER_RUNS * runEntries);
+            filler.run(Step.COMPACT, 0);
+            for (int run = 0; run < NEWER_RUNS; run++) {
+                filler.run(Step.PUT, runEntries);
+                filler.run(Step.FLUSH, 0);
             }
+            filler.run(Step.SETTLE, 0);
             filler.run(Step.CLOSE, 0);
         }
     }

@@ -25,8 +25,10 @@ record Estimate(int pairs, double mean, double error) {
 
     private static final double CLEAR_CONFIDENCE = 0.975;
 
-    /** With fewer pairs, a difference must be certain to exceed {@link #VISIBLE}. */
+    /** With fewer pairs, a difference must be certain to exceed {@link #GROSS}. */
     private static final int ALARM_PAIRS = 4;
+
+    private static final double GROSS = Math.log(1.5);
 
     /** The state of a figure. */
     enum Verdict {
@@ -66,7 +68,7 @@ record Estimate(int pairs, double mean, double error) {
     }
 
     Verdict verdict() {
-        double alarm = margin(ALARM_CONFIDENCE) + (pairs < ALARM_PAIRS ? VISIBLE : 0);
+        double alarm = margin(ALARM_CONFIDENCE) + (pairs < ALARM_PAIRS ? GROSS : 0);
         if (Math.abs(mean) > Math.max(alarm, TOLERATED)) {
             return mean > 0 ? Verdict.LOSS : Verdict.GAIN;
         }

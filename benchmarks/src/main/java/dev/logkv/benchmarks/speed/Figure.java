@@ -11,23 +11,25 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
     /** The resolution of CPU times, which a tiny run may not reach. */
     private static final double TICK_SECONDS = 1 / Server.TICKS_PER_SECOND;
 
+    /** A smaller difference per operation is ignored, so that 2 bytes instead of 1 are no loss. */
+    private static final double BYTES_IGNORED = 8;
+
+    /** Escape analysis removes 48 bytes from each get in some processes, and not in others. */
+    private static final double GET_ALLOCATION_IGNORED = 56;
+
     /** The costs that are judged. */
     enum Cost {
-        CPU("CPU us", 0, 0.04),
-        ALLOCATED("allocated bytes", 16, 0.01),
-        WRITTEN("written bytes", 16, 0.03);
+        CPU("CPU us", 0.04),
+        ALLOCATED("allocated bytes", 0.01),
+        WRITTEN("written bytes", 0.03);
 
         final String title;
-
-        /** Is added to both builds' costs, so that a change from 1 to 2 bytes is no loss. */
-        final double offset;
 
         /** The usual standard deviation of a pair's log ratio, when the builds are equal. */
         final double deviation;
 
-        Cost(String title, double offset, double deviation) {
+        Cost(String title, double deviation) {
             this.title = title;
-            this.offset = offset;
             this.deviation = deviation;
         }
     }
@@ -47,7 +49,7 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
         double[] base = values(samples, Sample.Phase::base);
         var ratios = new double[checkout.length];
         for (int i = 0; i < ratios.length; i++) {
-            ratios[i] = (checkout[i] + cost.offset) / (base[i] + cost.offset);
+            ratios[i] = ratio(checkout[i], base[i]);
         }
         return Estimate.of(ratios, cost.deviation);
     }
@@ -59,6 +61,17 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
                 .map(sample -> isWarm ? sample.warm() : sample.cold())
                 .mapToDouble(phase -> amount(build.apply(phase)) / phase.operations())
                 .toArray();
+    }
+
+    private double ratio(double checkout, double base) {
+        if (cost == Cost.CPU) {
+            return checkout / base;
+        }
+        double ignored =
+                cost == Cost.ALLOCATED && workload == Workload.GET
+                        ? GET_ALLOCATION_IGNORED
+                        : BYTES_IGNORED;
+        return Math.abs(checkout - base) < ignored ? 1 : Math.max(1, checkout) / Math.max(1, base);
     }
 
     /** Compilation is a cost of a new process. What remains of it later is only noise. */

@@ -13,7 +13,7 @@ interface Instance extends Closeable {
      * What an instance is started with.
      *
      * @param build a checkout that its launcher has built
-     * @param shared a directory that all instances of this side of the run share
+     * @param shared where data is kept for other instances of the same build; it may not exist yet
      * @param jvmOptions for every measured JVM
      * @param scale the factor of the workload's data and of its operations per slice
      */

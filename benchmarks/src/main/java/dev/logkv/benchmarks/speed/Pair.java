@@ -33,23 +33,30 @@ final class Pair {
         this.order = isBaseFirst ? List.of(base, checkout) : List.of(checkout, base);
     }
 
-    static Sample run(Builds builds, Workload workload, boolean isBaseFirst)
+    /** Runs a workload's pair with this index, from 0. */
+    static Sample run(Builds builds, Workload workload, long index)
             throws IOException, InterruptedException {
+        // Preparing data is slow, but the pairs that confirm a loss must not depend on the same
+        // luck.
+        Path shared = builds.shared().resolve(Long.toString(Math.max(1, index)));
         try (var probes = new Probes(builds.sandbox());
                 Instance checkout =
-                        workload.instance(setup(builds, builds.checkout(), "checkout", probes));
-                Instance base = workload.instance(setup(builds, builds.base(), "base", probes))) {
-            return new Pair(probes, checkout, base, isBaseFirst).measure(workload);
+                        workload.instance(
+                                setup(
+                                        builds,
+                                        builds.checkout(),
+                                        shared.resolve("checkout"),
+                                        probes));
+                Instance base =
+                        workload.instance(
+                                setup(builds, builds.base(), shared.resolve("base"), probes))) {
+            return new Pair(probes, checkout, base, index % 2 == 1).measure(workload);
         }
     }
 
-    private static Instance.Setup setup(Builds builds, Path build, String side, Probes probes) {
+    private static Instance.Setup setup(Builds builds, Path build, Path shared, Probes probes) {
         return new Instance.Setup(
-                builds.sandbox(),
-                build,
-                builds.shared().resolve(side),
-                probes.jvmOptions(),
-                builds.scale());
+                builds.sandbox(), build, shared, probes.jvmOptions(), builds.scale());
     }
 
     private Sample measure(Workload workload) throws IOException, InterruptedException {

@@ -15,22 +15,22 @@ record Schedule(List<Workload> workloads, double seconds) {
 
     private static final int PAIRS_MIN = 2;
 
-    /** A suspected loss that may be a visible one extends the time limit by this factor. */
-    private static final double OVERTIME = 1.6;
+    /** A suspected loss that may be a visible one extends the time limit by this much. */
+    private static final double OVERTIME_SECONDS = 150;
 
     /** Why a workload needs another pair, the most urgent reason first. */
     private enum Need {
         FIRST_PAIRS(Double.POSITIVE_INFINITY),
-        LARGE_SUSPECT(OVERTIME),
-        NOISE(1),
-        SMALL_SUSPECT(1),
+        LARGE_SUSPECT(OVERTIME_SECONDS),
+        NOISE(0),
+        SMALL_SUSPECT(0),
         NONE(Double.NEGATIVE_INFINITY);
 
-        /** The multiple of the time limit by which the pair must end. */
-        final double deadline;
+        /** How long after the time limit the pair may end. */
+        final double overtimeSeconds;
 
-        Need(double deadline) {
-            this.deadline = deadline;
+        Need(double overtimeSeconds) {
+            this.overtimeSeconds = overtimeSeconds;
         }
     }
 
@@ -39,8 +39,8 @@ record Schedule(List<Workload> workloads, double seconds) {
         return workloads.stream()
                 .filter(
                         workload ->
-                                (spent + pairSeconds(workload, samples)) / seconds
-                                        <= need(workload, samples).deadline)
+                                spent + pairSeconds(workload, samples)
+                                        <= seconds + need(workload, samples).overtimeSeconds)
                 .min(
                         Comparator.comparing((Workload workload) -> need(workload, samples))
                                 .thenComparingLong(workload -> pairs(workload, samples)));

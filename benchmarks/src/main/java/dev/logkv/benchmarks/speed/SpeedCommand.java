@@ -39,7 +39,7 @@ public final class SpeedCommand implements Callable<Integer> {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
     private static final int SECONDS_PER_WORKLOAD = 60;
-    private static final int SECONDS_MAX = 300;
+    private static final int SECONDS_MAX = 360;
 
     @Spec private CommandSpec spec;
 
@@ -53,8 +53,8 @@ public final class SpeedCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "SECONDS",
             description =
-                    "Time for pairs; a suspected loss gets 60 %% more. Default: 60 for each"
-                            + " workload, and at most 300.")
+                    "Time for pairs; a suspected loss gets 150 more. Default: 60 for each"
+                            + " workload, and at most 360.")
     private @Nullable Integer seconds;
 
     @Option(
@@ -128,7 +128,7 @@ public final class SpeedCommand implements Callable<Integer> {
             Workload workload = next.get();
             long pairs = Schedule.pairs(workload, samples);
             out.printf(Locale.ROOT, "%-7s pair %d: ", Names.of(workload), pairs + 1).flush();
-            Sample sample = Pair.run(builds, workload, pairs % 2 == 1);
+            Sample sample = Pair.run(builds, workload, pairs);
             samples.add(sample);
             out.printf(
                     Locale.ROOT,

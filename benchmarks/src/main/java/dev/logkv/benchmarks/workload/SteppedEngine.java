@@ -46,6 +46,8 @@ public final class SteppedEngine {
         SCAN,
         /** Waits for flushes and compactions. */
         SETTLE,
+        FLUSH,
+        COMPACT,
         /** Closes the store. */
         CLOSE
     }
@@ -88,6 +90,8 @@ public final class SteppedEngine {
             case GET -> get(count);
             case SCAN -> scan(count);
             case SETTLE -> settle();
+            case FLUSH -> subject.engine().flush();
+            case COMPACT -> subject.engine().compact();
             case CLOSE -> subject.close();
         }
     }

@@ -61,7 +61,7 @@ class PairTest {
             return Pair.run(
                     new Pair.Builds(sandbox, directory, base, sandbox.newDirectory(), 0.001),
                     Workload.PUT,
-                    false);
+                    0);
         }
     }
 }

@@ -45,13 +45,13 @@ class ScheduleTest {
     void run_withGreatNoise_endsInTimeAndSaysSo() {
         SpeedReport report = run(1, 0.4);
 
-        assertThat(report.samples().size() * PAIR_SECONDS).isBetween(300.0, 480.0);
+        assertThat(report.samples().size() * PAIR_SECONDS).isBetween(300.0, 450.0);
         assertThat(report.text()).contains("TOO NOISY to rule out a loss of 15 %: ", "No loss");
     }
 
     @Test
     void estimate_fewBytesOrLateCompilation_isNoLoss() {
-        var phase = new Sample.Phase(100, new Usage(3, 2, 20, 0), new Usage(1, 0, 0, 0));
+        var phase = new Sample.Phase(100, new Usage(3, 2, 5_000, 300), new Usage(1, 0, 0, 0));
         var sample = new Sample(Workload.GET, 1, phase, phase);
 
         String text = new SpeedReport("abc", List.of(Workload.GET), List.of(sample, sample)).text();
