@@ -62,10 +62,7 @@ class SeededBugTest {
         assertThat(missed).as("bugs that no case notices").isEmpty();
         PatchedEngine correct = PatchedEngine.withoutBug();
         for (Case control : failing) {
-            long began = System.nanoTime(); // X
             assertThat(control.runOn(correct)).as("%s without a bug", control).isNull();
-            System.out.println(
-                    "control " + control + " " + (System.nanoTime() - began) / 1000000); // X
         }
     }
 
