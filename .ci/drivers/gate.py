@@ -34,6 +34,7 @@ class Gate:
         self._clones = clones
         self._stop = stop
         self._lock = threading.Lock()
+        self._clusters = threading.Lock()
         self._begun = time.monotonic()
         record.run_seconds.append(0)
 
@@ -48,22 +49,31 @@ class Gate:
     def _run_in_lanes(self, parts: Sequence[Suite]) -> None:
         """Scripts share their builds, and some clean the clone. So they run in one lane, before its other parts."""
         scripts = [part for part in parts if part.is_script]
-        longest_first = sorted((part for part in parts if not part.is_script), key=lambda part: -part.takes_seconds)
+        others = [part for part in parts if not part.is_script]
+        others.sort(key=lambda part: (not part.has_clusters, -part.takes_seconds))  # so that both lanes end together
         with ThreadPoolExecutor() as pool:
             lanes = [
-                pool.submit(self._drain, self._clones[0], longest_first),
-                pool.submit(self._drain, self._clones[1], scripts, longest_first),
+                pool.submit(self._drain, self._clones[0], others),
+                pool.submit(self._drain, self._clones[1], scripts, others),
             ]
             for lane in lanes:
                 lane.result()
 
     def _drain(self, clone: Path, *queues: list[Suite]) -> None:
-        while not self._stop.is_set():
-            with self._lock:
-                part = next((queue.pop(0) for queue in queues if queue), None)
-            if part is None:
-                return
+        while not self._stop.is_set() and (part := self._take(queues)):
             self._run_part(part, clone)
+            if part.has_clusters:
+                self._clusters.release()
+
+    def _take(self, queues: Sequence[list[Suite]]) -> Suite | None:
+        """Leaves the parts with clusters to the lane that is running one."""
+        with self._lock:
+            for queue in queues:
+                for part in queue:
+                    if not part.has_clusters or self._clusters.acquire(blocking=False):
+                        queue.remove(part)
+                        return part
+        return None
 
     def _run_part(self, part: Suite, clone: Path) -> None:
         history = self._record.attempts[part.name]

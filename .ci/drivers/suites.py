@@ -23,6 +23,7 @@ class Suite:
     omitted: str
     """Why the gate does not run it, or empty if it does."""
     is_alone: bool
+    has_clusters: bool
     takes_seconds: int
     gate_arguments: tuple[str, ...]
     soak: str
@@ -49,6 +50,7 @@ def _suite(row: configparser.SectionProxy) -> Suite:
         needs=tuple(row.get("needs", "").split()),
         omitted=row.get("omitted", ""),
         is_alone=row.getboolean("alone", False),
+        has_clusters=row.getboolean("clusters", False),
         takes_seconds=row.getint("takes", 0),
         gate_arguments=tuple(row.get("gate", "").split()),
         soak=row.get("soak", ""),

@@ -180,6 +180,14 @@ class DriverTest(unittest.TestCase):
             self.assertEqual(self.gate(), 0)
         self.assertEqual(self.called()[::3], ["first", "last"])
 
+    def test_gate_runs_one_part_with_clusters_at_a_time(self) -> None:
+        exclusive = 'mkdir "$SHARED/busy" && ran A m && rmdir "$SHARED/busy"'
+        self.commit({name: "takes = 0\nclusters = yes" for name in "abc"}, a=exclusive, b=exclusive, c=exclusive)
+
+        self.assertEqual(self.gate(), 0)
+        events = [line.split()[-1] for line in self.printed.splitlines() if line.startswith(" ")]
+        self.assertEqual(events, ["starts", "ok"] * 3)
+
     def test_gate_refuses_to_start_without_what_it_needs(self) -> None:
         self.commit({"b": "takes = 0\nneeds = sh no-such-program"}, a=PASSES, b=PASSES)
 
