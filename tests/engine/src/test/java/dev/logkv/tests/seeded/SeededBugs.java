@@ -84,7 +84,7 @@ public final class SeededBugs {
                         "log/Log.java",
                         "Math.max(durablePosition, position)",
                         "Math.max(durablePosition, position + 1)",
-                        "crash puts of both kinds"),
+                        "crash puts of both kinds#3"),
                 SeededBug.of(
                         "a segment gets its name before its bytes are durable",
                         "log/retention/SegmentFactory.java",
@@ -187,7 +187,7 @@ public final class SeededBugs {
                         "log/recovery/TornTailRepair.java",
                         "if (!last.scanner().isZeroToLimit()) {",
                         "if (last.scanner().end() < 0) {",
-                        "crash puts over pages"),
+                        "crash puts over pages#3"),
                 SeededBug.of(
                         "records behind a hole are not looked for",
                         "log/recovery/LogInspection.java",
@@ -205,7 +205,7 @@ public final class SeededBugs {
                         "log/recovery/TornTailRepair.java",
                         "makeDurable(scanned, inspection.durablePosition());",
                         "",
-                        "crash rolls"),
+                        "crash rolls#5"),
                 SeededBug.of(
                         "recovery forces what it has read, but does not write it again",
                         "log/recovery/TornTailRepair.java",
