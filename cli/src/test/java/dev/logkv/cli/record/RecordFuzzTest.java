@@ -1,5 +1,7 @@
 package dev.logkv.cli.record;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.FuzzTarget;
@@ -18,13 +20,17 @@ class RecordFuzzTest {
     @ParameterizedTest
     @MethodSource("targets")
     void read_savedInputsAndMutations_readsOrRefusesAll(FuzzTarget target) {
-        FuzzRun.of(target);
+        Budget.startShare(1, targets().size())
+                .rounds()
+                .forEach(round -> FuzzRun.of(target, Effort.seed(1) + round));
     }
 
     @ParameterizedTest
     @MethodSource("targets")
     @InSuite("fuzz")
     void read_whatJazzerFinds_readsOrRefusesAll(FuzzTarget target) throws Exception {
-        JazzerRun.of(target);
+        if (Effort.selects(target.format())) {
+            JazzerRun.of(target, Effort.seed(1), Budget.seconds());
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.logkv.server.rdb;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.JazzerRun;
@@ -9,12 +11,16 @@ import org.junit.jupiter.api.Test;
 class RdbFuzzTest {
     @Test
     void read_mutationsOfRealRecords_givesValuesOrAFormatError() {
-        FuzzRun.of(RdbFuzz.TARGET);
+        Budget.start(1)
+                .rounds()
+                .forEach(round -> FuzzRun.of(RdbFuzz.TARGET, Effort.seed(1) + round));
     }
 
     @Test
     @InSuite("fuzz")
     void read_whatJazzerFinds_givesValuesOrAFormatError() throws Exception {
-        JazzerRun.of(RdbFuzz.TARGET);
+        if (Effort.selects(RdbFuzz.TARGET.format())) {
+            JazzerRun.of(RdbFuzz.TARGET, Effort.seed(1), Budget.seconds());
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.logkv.server.resp;
 
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
 import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.JazzerRun;
@@ -10,12 +12,16 @@ class RequestFuzzTest {
 
     @Test
     void next_savedInputsAndMutations_givesRequestsOrAProtocolError() {
-        FuzzRun.of(RequestFuzz.TARGET);
+        Budget.start(1)
+                .rounds()
+                .forEach(round -> FuzzRun.of(RequestFuzz.TARGET, Effort.seed(1) + round));
     }
 
     @Test
     @InSuite("fuzz")
     void next_whatJazzerFinds_givesRequestsOrAProtocolError() throws Exception {
-        JazzerRun.of(RequestFuzz.TARGET);
+        if (Effort.selects(RequestFuzz.TARGET.format())) {
+            JazzerRun.of(RequestFuzz.TARGET, Effort.seed(1), Budget.seconds());
+        }
     }
 }

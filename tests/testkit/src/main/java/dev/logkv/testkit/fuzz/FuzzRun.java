@@ -20,10 +20,6 @@ public final class FuzzRun {
 
     private FuzzRun() {}
 
-    public static void of(FuzzTarget target) {
-        of(target, 1);
-    }
-
     /**
      * Runs a target with the mutations of a seed.
      *

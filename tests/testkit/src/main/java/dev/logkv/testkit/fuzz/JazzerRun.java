@@ -33,10 +33,6 @@ public final class JazzerRun {
 
     private JazzerRun() {}
 
-    public static void of(FuzzTarget target) throws IOException, InterruptedException {
-        of(target, 1, 0);
-    }
-
     /**
      * Runs a target.
      *
