@@ -74,6 +74,7 @@ class RedisDifferentialTest {
                         LogKVServer server = serve(store)) {
                     runSession(redis.address(), server.address(), 2 + sessions % 2);
                     untried.removeAll(succeeded);
+                    workload.favor(untried);
                     if (!untried.isEmpty()) {
                         System.out.println("no success in " + step + " commands: " + untried);
                     }

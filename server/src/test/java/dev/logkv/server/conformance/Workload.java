@@ -34,6 +34,7 @@ final class Workload {
     private final Random random;
     private final Arguments arguments;
     private List<Row> focus = List.of();
+    private Set<String> favored = Set.of();
     private long batches;
 
     Workload(long seed, Reference reference) {
@@ -59,6 +60,11 @@ final class Workload {
         List<String> words = List.of(command.toUpperCase(Locale.ROOT).split("\\|"));
         return !reference.covers(new Request(words))
                 || (otherWords.containsAll(words) && !usedWords.containsAll(words));
+    }
+
+    /** Makes the rare ones of these commands as frequent as the others, until the next call. */
+    void favor(Set<String> commands) {
+        favored = Set.copyOf(commands);
     }
 
     /** Returns the next batch, which leaves no transaction open. */
@@ -131,10 +137,12 @@ final class Workload {
     private Request draw(boolean inTransaction) {
         while (true) {
             Row row = arguments.pick(arguments.chance(70) ? focus : arguments.pick(groups));
-            if (row.rare() && !arguments.chance(5)) {
+            Request request = arguments.build(row.template());
+            if (row.rare()
+                    && !favored.contains(request.name().toLowerCase(Locale.ROOT))
+                    && !arguments.chance(5)) {
                 continue;
             }
-            Request request = arguments.build(row.template());
             // A mutation could make a command wait for a key that has no data.
             if (row.mutable() && (inTransaction || !blocks(request))) {
                 for (int percent = 10; arguments.chance(percent); percent = 30) {
