@@ -35,7 +35,8 @@ final class EngineInstance implements Instance {
     /** The store for reads has this many small runs above its oldest one. */
     private static final int NEWER_RUNS = 3;
 
-    private static final int PART_OF_NEWER_RUN = 20;
+    /** With much larger ones, the engine compacts the store as soon as it is quiet. */
+    private static final int PART_OF_NEWER_RUN = 40;
 
     /** Fewer puts than fill a store's first segment. */
     private static final int FIRST_PUTS = 1_500;
@@ -113,8 +114,8 @@ final class EngineInstance implements Instance {
     }
 
     /**
-     * Waits for background work at least once per segment, so that timing does not decide which
-     * compactions run. The first segments are small.
+     * Waits for background work at least once per segment, so that timing has little effect on
+     * which compactions run. The first segments are small.
      */
     private void put(int count) throws IOException {
         int end = puts + count;

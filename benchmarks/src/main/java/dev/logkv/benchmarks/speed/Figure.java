@@ -37,7 +37,10 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
     static List<Figure> of(Workload workload) {
         var figures = new ArrayList<Figure>();
         for (Cost cost : Cost.values()) {
-            figures.add(new Figure(workload, false, cost));
+            // Timing decides whether a fill's last compaction comes before or after its end.
+            if (workload != Workload.PUT || cost != Cost.WRITTEN) {
+                figures.add(new Figure(workload, false, cost));
+            }
             figures.add(new Figure(workload, true, cost));
         }
         return figures;

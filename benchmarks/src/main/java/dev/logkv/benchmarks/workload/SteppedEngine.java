@@ -53,11 +53,15 @@ public final class SteppedEngine {
     }
 
     private SteppedEngine(Path directory, int capacity, int existing) {
-        Options options =
-                Options.builder().syncInterval(Duration.ZERO).segmentBytes(SEGMENT_BYTES).build();
+        Options.Builder options =
+                Options.builder().syncInterval(Duration.ZERO).segmentBytes(SEGMENT_BYTES);
+        if (existing > 0) {
+            // Scans would make the engine compact a store that is no larger than a few tables.
+            options.tableBytes(SEGMENT_BYTES);
+        }
         this.subject =
                 Subject.of(
-                        Engines.of(LogKV.open(directory, options), directory, WATCH),
+                        Engines.of(LogKV.open(directory, options.build()), directory, WATCH),
                         Plan.VALUE_BYTES,
                         capacity,
                         SEED);
