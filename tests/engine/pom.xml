@@ -27,6 +27,7 @@
         <!-- The concurrency tests, which run after verify, must also meet optimized code. Hot methods
              then reach the optimizing compiler, at ten times its usual thresholds. -->
         <test.jit.late>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit.late>
+        <test.concurrent>**/concurrency/*Test.java,**/*ThreadsTest.java</test.concurrent>
         <!-- So that a simulated mapping dies with its arena; the class path is the unnamed module. -->
         <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
@@ -73,9 +74,39 @@
     <profiles>
         <profile>
             <id>rest</id>
-            <properties>
-                <test.jit>${test.jit.late}</test.jit>
-            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-test</id>
+                                <configuration>
+                                    <excludes>
+                                        <exclude>**/*$*,${test.concurrent}</exclude>
+                                    </excludes>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>test-concurrency</id>
+                                <goals>
+                                    <goal>test</goal>
+                                </goals>
+                                <configuration>
+                                    <includes>
+                                        <include>${test.concurrent}</include>
+                                    </includes>
+                                    <groups>${included.groups}</groups>
+                                    <excludedGroups>${omitted.groups}</excludedGroups>
+                                    <forkCount>1</forkCount>
+                                    <argLine>-ea -Xmx1g ${test.jvm.start} ${test.jit.late} ${test.jvm.args}</argLine>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <profile>
             <id>long</id>

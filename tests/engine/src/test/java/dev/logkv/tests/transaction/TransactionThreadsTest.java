@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that transactions on concurrent threads are serializable, using the cycle check of {@link
  * TransactionGraph}. This detects lost updates, write skew and phantoms.
  */
+@Tag("slow")
 class TransactionThreadsTest {
 
     private static final int COUNT = 8_000;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tails the log on a real disk while several threads write. Each thread's batches must arrive once
  * and in order.
  */
+@Tag("slow")
 class BatchReaderThreadsTest {
 
     private static final int WRITERS = 3;
