@@ -68,7 +68,17 @@ class ContinuousBackupTest {
 
     @Test
     void round_withRandomFaults_hasAlwaysCopiedWhatItsStatusSays() {
-        Seeds.run(0, Budget.start(1), this::runWithRandomFaults);
+        Seeds.run(
+                0,
+                Budget.start(1),
+                seed -> {
+                    var round = new ContinuousBackupTest(); // a site and a bucket of its own
+                    try {
+                        round.runWithRandomFaults(seed);
+                    } finally {
+                        round.close();
+                    }
+                });
     }
 
     private void runWithRandomFaults(long seed) {

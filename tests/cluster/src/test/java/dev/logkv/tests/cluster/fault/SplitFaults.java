@@ -44,9 +44,10 @@ final class SplitFaults {
                     List<TestNode> nodes = stage.cluster().runningNodes();
                     Collections.shuffle(nodes, stage.random());
                     int turn = (int) ((VARIANT + stage.shards() - 1) % (SHARDS_MAX - 1));
-                    int step = skippedSteps + nodes.size() * turn;
+                    int next = 3 * turn;
                     for (TestNode node : nodes) {
-                        stage.note("kill " + node + " at step " + ++step);
+                        int step = skippedSteps + next++ % (3 * (SHARDS_MAX - 1)) + 1;
+                        stage.note("kill " + node + " at step " + step);
                         stage.sandbox().crashAt(node, step);
                     }
                     finish(stage);
