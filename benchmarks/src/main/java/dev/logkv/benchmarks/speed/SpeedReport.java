@@ -51,12 +51,26 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
         return text.append(".\n\n").toString();
     }
 
-    /** Returns the closing line. A figure that is too noisy has neither passed nor failed. */
+    /**
+     * Returns the closing lines, which the gate reads. A figure that is too noisy counts as
+     * skipped.
+     */
     String counts() {
-        return "speed: %s passed, %s failed"
-                .formatted(
-                        titles(estimate -> !isLoss(estimate) && estimate.isClear()).size(),
-                        titles(SpeedReport::isLoss).size());
+        var lines = new StringBuilder();
+        for (Figure figure : figures()) {
+            Estimate estimate = figure.estimate(samples);
+            if (!isLoss(estimate) && !estimate.isClear()) {
+                String kind = estimate.verdict() == Verdict.SUSPECT ? "suspect" : "noisy";
+                lines.append(
+                        "skipped: speed, %s figure %s: a loss of 15 %% is neither shown nor ruled out\n"
+                                .formatted(kind, title(figure)));
+            }
+        }
+        return lines
+                + "speed: %s passed, %s failed"
+                        .formatted(
+                                titles(estimate -> !isLoss(estimate) && estimate.isClear()).size(),
+                                titles(SpeedReport::isLoss).size());
     }
 
     private List<Figure> figures() {

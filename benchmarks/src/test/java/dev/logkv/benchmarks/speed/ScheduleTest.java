@@ -50,6 +50,18 @@ class ScheduleTest {
     }
 
     @Test
+    void counts_undecidedFigures_areSkippedAsSuspectOrAsNoisy() {
+        var first = new Sample(Workload.GET, 1, phase(1.25, 0), phase(1.6, 0));
+        var second = new Sample(Workload.GET, 1, phase(0.8, 0), phase(0.9, 0));
+
+        assertThat(new SpeedReport("abc", List.of(Workload.GET), List.of(first, second)).counts())
+                .contains(
+                        "skipped: speed, noisy figure get, cold, CPU us: ",
+                        "skipped: speed, suspect figure get, warm, CPU us: ")
+                .endsWith("speed: 4 passed, 0 failed");
+    }
+
+    @Test
     void estimate_fewBytesOrLateCompilation_isNoLoss() {
         var phase = new Sample.Phase(100, new Usage(3, 2, 5_000, 300), new Usage(1, 0, 0, 0));
         var sample = new Sample(Workload.GET, 1, phase, phase);
