@@ -125,8 +125,6 @@
         <included.groups>any() | none()</included.groups>
         <!-- The tests that CI runs after verify. -->
         <rest.groups>slow &amp; !core</rest.groups>
-        <!-- Verifying javac's output and publishing counters only slow a JVM's start. -->
-        <test.jvm.start>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-UsePerfData</test.jvm.start>
         <!-- Whether SlowTestReporter names the classes that have outgrown their tags. -->
         <test.timed>false</test.timed>
         <!-- Where the reports go, below the build directory. -->
@@ -489,7 +487,7 @@
                 <configuration>
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>
-                    <argLine>-ea -Xmx1g ${test.jvm.start} ${test.jit} ${test.jvm.args}</argLine>
+                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args}</argLine>
                     <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
                     <trimStackTrace>false</trimStackTrace>
                     <systemPropertyVariables>
@@ -519,7 +517,7 @@
                             <excludedGroups>${omitted.groups}</excludedGroups>
                             <failIfNoTests>false</failIfNoTests>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g ${test.jvm.start} ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
+                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
                                 <LC_ALL>C</LC_ALL>
                             </environmentVariables>

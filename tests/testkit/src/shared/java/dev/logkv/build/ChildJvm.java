@@ -26,13 +26,6 @@ public final class ChildJvm implements AutoCloseable {
     private static final List<String> STAND_IN_PROPERTIES =
             List.of("logkv.standIn", "os.name", "java.nio.file.spi.DefaultFileSystemProvider");
 
-    /** Verifying javac's output and publishing counters only slow a JVM's start. */
-    private static final List<String> QUICK_START =
-            List.of(
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote",
-                    "-XX:-UsePerfData");
-
     private final Process process;
     private final BufferedReader output;
 
@@ -74,7 +67,6 @@ public final class ChildJvm implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(QUICK_START);
         command.add("--enable-native-access=ALL-UNNAMED");
         if (System.getProperty("logkv.standIn") != null) {
             STAND_IN_PROPERTIES.forEach(

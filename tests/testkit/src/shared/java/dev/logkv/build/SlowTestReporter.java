@@ -41,9 +41,12 @@ public final class SlowTestReporter implements TestExecutionListener {
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        // A third party's class, as in the JCache TCK, cannot be tagged.
+        // A third party's class, as in the JCache TCK, cannot be tagged. Nested classes and a
+        // class's
+        // invocations have longer ids, and count toward it.
         if (test.getSource().orElse(null) instanceof ClassSource source
-                && source.getClassName().startsWith("dev.logkv.")) {
+                && source.getClassName().startsWith("dev.logkv.")
+                && test.getUniqueIdObject().getSegments().size() == 2) {
             startNanos.put(test, nanoTime.getAsLong());
         }
     }
