@@ -93,12 +93,16 @@ public final class ModelRun {
 
     private void sync() {
         String segment;
+        long unsynced;
         do { // a background flush can start a segment after the fsync, with an unsynced header
             segment = activeSegment();
             session.store().sync();
+            unsynced = session.store().stats().unsyncedBytes();
+            if (unsynced != 0) {
+                session.store().sync(); // waits for a roll that the statistics do not list yet
+            }
         } while (!segment.equals(activeSegment()));
         model.durable();
-        long unsynced = session.store().stats().unsyncedBytes();
         answers.checkEqual("bytes that are not synced", 0L, unsynced);
     }
 
