@@ -39,6 +39,7 @@ final class Oracle {
         return switch (request.name()) {
             case "SORT" -> !(sortsWithTies(request) && request.has("STORE"));
             // Redis negates the rank without checking for overflow.
+            case "SET" -> !String.join(" ", request.words()).matches("(?is).* IFEQ .* [NX]X( .*)?");
             case "LPOS" -> !request.has(Long.toString(Long.MIN_VALUE));
             // Redis allocates memory for as many ids as the count allows.
             case "XAUTOCLAIM" ->
