@@ -11,8 +11,6 @@ import java.util.function.Predicate;
 /** The table and the conclusion of a run. Each workload must have a sample. */
 record SpeedReport(String baseName, List<Workload> workloads, List<Sample> samples) {
 
-    private static final String ROW = "| %-30s | %9s | %9s | %5s | %7s | %5s | %-9s |\n";
-
     boolean hasLoss() {
         return !titles(SpeedReport::isLoss).isEmpty();
     }
@@ -108,6 +106,7 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
     }
 
     private static String row(Object... cells) {
-        return String.format(Locale.ROOT, ROW, cells);
+        return String.format(
+                Locale.ROOT, "| %-30s | %9s | %9s | %5s | %7s | %5s | %-9s |\n", cells);
     }
 }

@@ -1,6 +1,5 @@
 package dev.logkv.tests.cluster.fault;
 
-
 import dev.logkv.build.InSuite;
 import java.io.IOException;
 import java.util.Collections;
