@@ -1,8 +1,8 @@
 # Sourced by 'dev' and the scripts beside this file: puts what .ci/install has installed on the PATH.
 # shellcheck shell=sh
 
-tools=${LOGKV_TOOLS:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/logkv-tools}
-export LOGKV_TOOLS="$tools"
+tools=${TEST_TOOLS:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/logkv-tools}
+export TEST_TOOLS="$tools"
 case :$PATH: in *":$tools/bin:"*) ;; *) PATH=$tools/bin:$PATH ;; esac
 
 # Creates the environment that the file $1 describes, unless it is up to date, and links the programs that

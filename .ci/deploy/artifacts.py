@@ -24,7 +24,7 @@ def archive():
 
 def debian():
     """Returns a tar file of a minimal Debian, which has no Java."""
-    file = Path(os.environ.get("LOGKV_TOOLS", CACHE), "debian.tar")
+    file = Path(os.environ.get("TEST_TOOLS", CACHE), "debian.tar")
     if not file.exists():
         print("installing a minimal Debian")
         run("debootstrap", "--variant=minbase", "bookworm", "debian")
