@@ -77,9 +77,16 @@ public final class ReplyBuffer {
         line('+', text);
     }
 
-    /** Writes an error, which starts with its code. Line breaks become spaces. */
+    /**
+     * Writes an error, which starts with its code. As in Redis, line breaks at its end are dropped,
+     * and the others become spaces.
+     */
     public void error(String text) {
-        line('-', text.replace('\r', ' ').replace('\n', ' '));
+        int end = text.length();
+        while (end > 0 && (text.charAt(end - 1) == '\r' || text.charAt(end - 1) == '\n')) {
+            end--;
+        }
+        line('-', text.substring(0, end).replace('\r', ' ').replace('\n', ' '));
     }
 
     public void integer(long value) {

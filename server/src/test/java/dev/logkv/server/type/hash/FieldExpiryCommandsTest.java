@@ -50,6 +50,14 @@ class FieldExpiryCommandsTest {
     }
 
     @Test
+    void error_thatQuotesLineBreaks_dropsTheLastOnesAsRedisDoes() {
+        assertThat(server.client().call("HGETEX", "k", "FIELDS", 1, "a", "b\r\nc\r\n"))
+                .isEqualTo("-ERR unknown argument: b  c");
+        assertThat(server.client().call("EXPIRE", "k", 1, "b\n"))
+                .isEqualTo("-ERR Unsupported option b");
+    }
+
+    @Test
     void commands_thatChangeAField_notify() {
         Transcript.expectEvents(
                 server,
