@@ -36,6 +36,9 @@ record Stage(
     /** Usually enough for the requests in flight to end. */
     private static final Duration DRAIN = Duration.ofMillis(200);
 
+    /** Enough for a node that is cut off to get reads that start after the majority's writes. */
+    private static final Duration STALE_READS = Duration.ofMillis(300);
+
     /** With a healthy majority, every shard acknowledges a write within this time. */
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
 
@@ -109,6 +112,7 @@ record Stage(
             return;
         }
         awaitProgress(startNanos);
+        holdUntil(System.nanoTime() + STALE_READS.toNanos());
         if (isThorough() && random.nextInt(6) == 0) {
             HealthCheck.duringFault(this, startNanos);
         }
