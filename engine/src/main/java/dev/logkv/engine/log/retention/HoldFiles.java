@@ -80,6 +80,9 @@ final class HoldFiles {
      * name.
      */
     static Optional<String> holdOf(String file) {
+        if (!file.endsWith(".hold")) {
+            return Optional.empty(); // as most files do, for which the pattern is slow
+        }
         Matcher matcher = NAME.matcher(file);
         if (!matcher.matches()) {
             return Optional.empty();
