@@ -110,6 +110,12 @@ class DriverTest(unittest.TestCase):
         for text in [": passed", "(verify 1:01) | 7 |", f"'A#b*' {options}`", "| b | too long |"]:
             self.assertIn(text, self.report())
 
+    def test_gate_gives_the_seed_to_a_script_that_runs_maven(self) -> None:
+        self.commit({"ci": "takes = 0\nscript = x\nmaven = yes"}, ci=PASSES)
+
+        self.assertEqual(self.gate(), 0)
+        self.assertRegex(self.calls()[0], r"^suite ci .* -Dlogkv.seed=\d+$")
+
     def test_gate_continued_reruns_only_failures_and_shows_them(self) -> None:
         self.commit(a=PASSES, b='ran B m; mkdir m/target/cluster-failures; [ -e "$SHARED/fixed" ]')
         self.assertEqual(self.gate(), 1)

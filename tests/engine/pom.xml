@@ -109,12 +109,6 @@
             </build>
         </profile>
         <profile>
-            <id>long</id>
-            <properties>
-                <test.jit>${test.jit.late}</test.jit>
-            </properties>
-        </profile>
-        <profile>
             <id>all</id>
             <properties>
                 <test.jit>${test.jit.late}</test.jit>

@@ -10,13 +10,18 @@ import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.MissingDisk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /**
- * Runs Redis's own tests against {@code redis-server} and against LogKV, each unit on new servers.
+ * Runs Redis's own tests against {@code redis-server} and LogKV at once, each unit on new servers.
  * LogKV must pass every test that Redis passes, except the listed ones. No test is skipped, and one
  * that a unit never reaches counts as failed.
  */
@@ -50,7 +55,9 @@ public final class SuiteComparison {
     }
 
     private final Path directory;
+    private final Path redisDirectory;
     private final RedisSuite suite;
+    private final RedisSuite redisSuite;
     private final ServerOptions options;
     private final MissingDisk disk = new MissingDisk();
     private final List<Failure> listed;
@@ -65,7 +72,10 @@ public final class SuiteComparison {
             throws IOException {
         this.directory = directory;
         this.options = options;
-        suite = new RedisSuite(Path.of(System.getProperty("logkv.redis.source", "")), directory);
+        redisDirectory = Files.createDirectory(directory.resolve("redis"));
+        Path source = Path.of(System.getProperty("logkv.redis.source", ""));
+        suite = new RedisSuite(source, directory);
+        redisSuite = new RedisSuite(source, redisDirectory);
         listed = parse(Resources.lines(test, "suite-failures.txt"));
     }
 
@@ -77,10 +87,15 @@ public final class SuiteComparison {
         assumeFalse(units.isEmpty(), "no unit is selected");
         System.out.print("| unit | Redis passes | left out | LogKV passes | share |\n");
         var total = new Tally(0, 0, 0);
-        for (String unit : units) {
-            Tally tally = run(unit);
-            System.out.print(tally.row(unit));
-            total = total.plus(tally);
+        try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+            for (String unit : units) {
+                Future<RedisSuite.Run> reference = beside.submit(() -> runOnRedis(unit));
+                Tally tally = compare(unit, runOnLogKV(unit), reference.get());
+                System.out.print(tally.row(unit));
+                total = total.plus(tally);
+            }
+        } catch (ExecutionException | InterruptedException e) {
+            throw new AssertionError("the suite did not run on Redis", e);
         }
         System.out.print(total.row("total"));
         disk.report();
@@ -91,21 +106,25 @@ public final class SuiteComparison {
         }
     }
 
-    private Tally run(String unit) throws IOException {
-        RedisSuite.Run reference;
-        try (var redis = new RedisProcess(directory)) {
-            reference = suite.run(unit, redis.address());
+    private RedisSuite.Run runOnRedis(String unit) throws IOException {
+        try (var redis = new RedisProcess(redisDirectory)) {
+            return redisSuite.run(unit, redis.address());
         }
-        assertThat(reference.log()).as("%s on Redis", unit).contains("The End");
-        RedisSuite.Run run;
+    }
+
+    private RedisSuite.Run runOnLogKV(String unit) throws IOException {
         Path path = directory.resolve(unit.replace('/', '-'));
         try (LogKV store = MissingDisk.isEnabled() ? disk.open(path, Options.defaults()) : null;
                 var server =
                         store == null
                                 ? LogKVServer.start(path, options)
                                 : LogKVServer.start(store, options)) {
-            run = suite.run(unit, server.address());
+            return suite.run(unit, server.address());
         }
+    }
+
+    private Tally compare(String unit, RedisSuite.Run run, RedisSuite.Run reference) {
+        assertThat(reference.log()).as("%s on Redis", unit).contains("The End");
         List<String> failed = minus(reference.passed(), run.passed());
         List<Failure> expected = listed.stream().filter(f -> f.unit().equals(unit)).toList();
         List<String> names = expected.stream().map(Failure::test).toList();

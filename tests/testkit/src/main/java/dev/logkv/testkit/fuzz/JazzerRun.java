@@ -26,6 +26,9 @@ public final class JazzerRun {
     /** The time after which an input counts as a hang. */
     private static final int INPUT_SECONDS_MAX = 20;
 
+    /** In a shorter run, the optimizing compiler takes more time than it saves. */
+    private static final int OPTIMIZED_SECONDS_MIN = 30;
+
     private static final int INPUT_BYTES_MAX = 16 << 10;
     private static final Path KEPT = Path.of("target", "fuzz");
     private static final String EXECUTED = "stat::number_of_executed_units:";
@@ -82,7 +85,8 @@ public final class JazzerRun {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-ea", "-Xmx1g", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(List.of("-XX:+EnableDynamicAgentLoading", "-Xshare:auto"));
-
+        command.add("-XX:+UseSerialGC");
+        command.add("-XX:TieredStopAtLevel=" + (seconds < OPTIMIZED_SECONDS_MIN ? 1 : 4));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), JAZZER));
         command.add("--target_class=" + target.entry().getName());
         command.add("--instrumentation_includes=dev.logkv.**");
