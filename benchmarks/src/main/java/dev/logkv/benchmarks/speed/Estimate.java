@@ -26,7 +26,7 @@ record Estimate(int pairs, double mean, double error) {
     private static final double CLEAR_CONFIDENCE = 0.975;
 
     /** With fewer pairs, a difference must be certain to exceed {@link #GROSS}. */
-    private static final int ALARM_PAIRS = 4;
+    static final int ALARM_PAIRS = 4;
 
     private static final double GROSS = Math.log(1.5);
 

@@ -15,7 +15,9 @@ record Schedule(List<Workload> workloads, double seconds) {
 
     private static final int PAIRS_MIN = 2;
 
-    /** A suspected loss that may be a visible one extends the time limit by this much. */
+    /**
+     * A suspected loss that may be a visible or a certain one extends the time limit by this much.
+     */
     private static final double OVERTIME_SECONDS = 150;
 
     /** Why a workload needs another pair, the most urgent reason first. */
@@ -72,7 +74,10 @@ record Schedule(List<Workload> workloads, double seconds) {
 
     private static Need need(Estimate estimate) {
         return switch (estimate.verdict()) {
-            case SUSPECT -> estimate.isClear() ? Need.SMALL_SUSPECT : Need.LARGE_SUSPECT;
+            case SUSPECT ->
+                    estimate.isClear() && estimate.pairs() >= Estimate.ALARM_PAIRS
+                            ? Need.SMALL_SUSPECT
+                            : Need.LARGE_SUSPECT;
             case NOISY -> Need.NOISE;
             case LOSS, OK, GAIN -> Need.NONE;
         };

@@ -33,7 +33,7 @@ final class ServerInstance implements Instance {
     private static final int CLIENTS = 4;
 
     private static final Pattern WRITTEN =
-            Pattern.compile("(?m)^logkv_(?:appended|flushed|merged)_bytes_total\\b.* (\\S+)$");
+            Pattern.compile("(?m)^logkv_(appended|flushed|merged)_bytes_total\\b.* (\\S+)$");
 
     private final Setup setup;
     private final Traffic traffic;
@@ -112,13 +112,22 @@ final class ServerInstance implements Instance {
             double[] counters =
                     WRITTEN.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                             .results()
-                            .mapToDouble(counter -> Double.parseDouble(counter.group(1)))
+                            .mapToDouble(
+                                    counter ->
+                                            counts(counter.group(1))
+                                                    ? Double.parseDouble(counter.group(2))
+                                                    : 0)
                             .toArray();
             if (counters.length != 3) {
                 throw new IOException("the metrics lack three counters that match " + WRITTEN);
             }
             return (long) Arrays.stream(counters).sum();
         }
+    }
+
+    /** The mix writes so little that timing decides whether a flush falls into a phase. */
+    private boolean counts(String kind) {
+        return traffic != Traffic.MIX || kind.equals("appended");
     }
 
     @Override

@@ -10,6 +10,8 @@ import java.util.function.Predicate;
 
 /** The table and the conclusion of a run. Each workload must have a sample. */
 record SpeedReport(String baseName, List<Workload> workloads, List<Sample> samples) {
+    /** The gate fails on an undecided figure above this, which equal builds seldom reach. */
+    private static final double SUSPECT_RATIO_MIN = 1.10;
 
     boolean hasLoss() {
         return !titles(SpeedReport::isLoss).isEmpty();
@@ -58,7 +60,7 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
         for (Figure figure : figures()) {
             Estimate estimate = figure.estimate(samples);
             if (!isLoss(estimate) && !estimate.isClear()) {
-                String kind = estimate.verdict() == Verdict.SUSPECT ? "suspect" : "noisy";
+                String kind = estimate.ratio() > SUSPECT_RATIO_MIN ? "suspect" : "noisy";
                 lines.append(
                         "skipped: speed, %s figure %s: a loss of 15 %% is neither shown nor ruled out\n"
                                 .formatted(kind, title(figure)));

@@ -42,6 +42,16 @@ class ScheduleTest {
     }
 
     @Test
+    void next_smallButCertainLossAfterTheTimeLimit_getsThePairsThatShowIt() {
+        var more =
+                new Sample.Phase(100, new Usage(1, 0, 1_080_000, 0), new Usage(1, 0, 1_000_000, 0));
+        var sample = new Sample(Workload.GET, 1, more, more);
+
+        assertThat(new Schedule(List.of(Workload.GET), 0).next(List.of(sample, sample, sample)))
+                .contains(Workload.GET);
+    }
+
+    @Test
     void run_withGreatNoise_endsInTimeAndSaysSo() {
         SpeedReport report = run(1, 0.4);
 
