@@ -27,7 +27,7 @@ class Lz4DifferentialTest {
     };
 
     private final BlockCompressor codec = new Lz4BlockCompressor();
-    private final SplittableRandom random = new SplittableRandom(1);
+    private final SplittableRandom random = new SplittableRandom(Effort.seed(1));
 
     @Test
     void literalsAndMatches_ofCriticalLengths_decodeBothWays() {

@@ -3,6 +3,7 @@ package dev.logkv.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class StoreModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keyValueStore_hasWhatItsModelHas(boolean isTransactional) {
-        Random random = new Random(1);
+        Random random = new Random(Effort.seed(1));
         KeyValueStore<Bytes, byte[]> store =
                 task(isTransactional).open(LogKVStores.keyValueStore("store").get());
         NavigableMap<Bytes, String> model = new TreeMap<>();
@@ -88,7 +89,7 @@ class StoreModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void windowStore_findsAllKeysAndTimesOfARange(boolean isTransactional) {
-        Random random = new Random(2);
+        Random random = new Random(Effort.seed(2));
         Duration retention = Duration.ofMinutes(20);
         WindowStore<Bytes, byte[]> store =
                 task(isTransactional)

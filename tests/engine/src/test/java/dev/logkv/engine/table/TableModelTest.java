@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import dev.logkv.build.Effort;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.testkit.RandomKeys;
@@ -37,7 +38,8 @@ class TableModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
-    void table_ofRandomEntries_answersAsTheModel(long seed) throws IOException {
+    void table_ofRandomEntries_answersAsTheModel(long round) throws IOException {
+        long seed = Effort.seed(0) + round;
         SplittableRandom random = new SplittableRandom(seed);
         RandomKeys keys = new RandomKeys(seed);
         fill(random, keys);
