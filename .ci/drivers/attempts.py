@@ -53,7 +53,8 @@ def run(
     problems = [problem, *_read_reports(attempt, directory)]
     _read_log(attempt, (directory / LOG).read_text(encoding="utf-8", errors="replace"))
     problems = [text for text in problems if text] or ([] if attempt.count else ["ran no test"])
-    attempt.problem = problem if problem == processes.INTERRUPTED else "; ".join(problems[:4])
+    has_ended = problem != processes.INTERRUPTED or any(text.endswith(" failed") for text in problems)
+    attempt.problem = "; ".join(problems[:4]) if has_ended else problem
     return attempt
 
 

@@ -117,7 +117,7 @@ def run(checkout: Path, names: Sequence[str], stop: threading.Event) -> int:
         except BlockingIOError:
             raise UsageError(f"the gate of {commit[:8]} is already running") from None
         record = Record(commit, directory, table, excuses)
-        parts = [part for part in suites.select(record.parts, names) if names or record.result(part) != PASSED]
+        parts = suites.select(record.parts, names) if names else record.unfinished()
         suites.require(parts)
         print(f"gate: commit {commit[:8]}, seed {record.seed}, parts: {' '.join(part.name for part in parts)}")
         if output_of(checkout, "git", "status", "--porcelain"):

@@ -51,6 +51,13 @@ class Record:
     def skips(self) -> list[skips.Skip]:
         return skips.find([attempt for attempt in map(self.last_ended, self.parts) if attempt], self._excuses)
 
+    def unfinished(self) -> list[Suite]:
+        """Returns the parts that have not passed, or else those with a skip that is not listed."""
+        skipping = [skip.attempt for skip in self.skips() if not skip.excuse]
+        return [part for part in self.parts if self.result(part) != PASSED] or [
+            part for part in self.parts if self.last_ended(part) in skipping
+        ]
+
     def verdict(self) -> str:
         """Skips count only at the end, because a later part may run the test."""
         results = set(map(self.result, self.parts))

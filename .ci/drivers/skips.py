@@ -16,6 +16,7 @@ class Skip:
     message: str
     excuse: str
     """The listed reason, or empty."""
+    attempt: Attempt
 
 
 def parse(text: str) -> dict[str, str]:
@@ -32,9 +33,10 @@ def parse(text: str) -> dict[str, str]:
 
 def find(attempts: Sequence[Attempt], excuses: dict[str, str]) -> list[Skip]:
     ran = {container for attempt in attempts for test in attempt.ran for container in _containers(test)}
-    skipped = {test: message for attempt in attempts for test, message in attempt.skipped.items() if test not in ran}
-    short = sorted((re.sub(r"^(\w+\.)+", "", test), message) for test, message in skipped.items())
-    return [Skip(test, message, _excuse(test, excuses)) for test, message in short]
+    skipped = {test: attempt for attempt in attempts for test in attempt.skipped if test not in ran}
+    short = {test: re.sub(r"^(\w+\.)+", "", test) for test in skipped}
+    found = [Skip(short[test], by.skipped[test], _excuse(short[test], excuses), by) for test, by in skipped.items()]
+    return sorted(found, key=lambda skip: skip.test)
 
 
 def _containers(test: str) -> list[str]:

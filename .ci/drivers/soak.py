@@ -61,6 +61,7 @@ def run(
     suites.require(selected)
     turns = [turn for suite in selected for turn in turns_of(checkout, suite)]
     random.shuffle(turns)  # so that short runs differ
+    turns.sort(key=lambda turn: not turn.suite.omitted or bool(turn.tests))  # nothing else runs the first ones
     # Half of the time is left for what a turn does besides its budget.
     budget = min(max(30 * int(arguments[0]) // len(turns), BUDGET_SECONDS_MIN), BUDGET_SECONDS_MAX)
     logs = checkout / "target/soak"
@@ -77,6 +78,7 @@ def run(
     say(f"soak: commit {commit}, {len(turns)} turns per round, logs in {logs}")
     passed = 0
     repetitions = []
+    unreached = {turn.name for turn in turns}
     for number, turn in enumerate(itertools.cycle(turns), 1):
         left = int(deadline - now())
         if left <= 0 or stop.is_set():
@@ -86,11 +88,16 @@ def run(
         timeout = TIMEOUT_FACTOR * seconds + TIMEOUT_EXTRA_SECONDS
         attempt = attempts.run(turn.command(seed, seconds), checkout, directory, timeout, stop)
         say(f"{turn.name}, seed {seed} ({clock(attempt.seconds)}): {attempt.problem or 'ok'}")
+        unreached.discard(turn.name)
+        for test, message in attempt.skipped.items():
+            say(f"    skipped: {test} ({message})")
         if not attempt.problem:
             passed += 1
         elif attempt.problem != processes.INTERRUPTED:
             repetitions.append(shlex.join(turn.command(seed, REPEAT_FACTOR * seconds)))
             say(f"    see {directory / attempts.LOG}\n    repeat: {repetitions[-1]}")
+    if unreached:
+        say(f"soak: the time ended before: {' '.join(sorted(unreached))}")
     if repetitions:
         say("\n    ".join([f"soak: to repeat the failures, on commit {commit}:", *repetitions]))
     say(f"soak: {passed} passed, {len(repetitions)} failed")

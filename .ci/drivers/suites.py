@@ -19,7 +19,7 @@ class UsageError(Exception):
 class Suite:
     name: str
     is_script: bool
-    takes_arguments: bool
+    is_seeded: bool
     needs: tuple[str, ...]
     omitted: str
     """Why the gate does not run it, or empty if it does."""
@@ -31,7 +31,7 @@ class Suite:
 
     def command(self, seed: int, arguments: Sequence[str]) -> list[str]:
         """Returns the command that runs the suite in a checkout."""
-        return ["./dev", "suite", self.name, *([*arguments, f"-Dlogkv.seed={seed}"] if self.takes_arguments else [])]
+        return ["./dev", "suite", self.name, *([*arguments, f"-Dlogkv.seed={seed}"] if self.is_seeded else [])]
 
 
 def parse(text: str) -> list[Suite]:
@@ -48,7 +48,7 @@ def _suite(row: configparser.SectionProxy) -> Suite:
     return Suite(
         name=row.name,
         is_script="script" in row,
-        takes_arguments=row.getboolean("maven", "script" not in row),
+        is_seeded=row.getboolean("seeded", "script" not in row),
         needs=tuple(row.get("needs", "").split()),
         omitted=row.get("omitted", ""),
         is_alone=row.getboolean("alone", False),

@@ -111,7 +111,7 @@ class DriverTest(unittest.TestCase):
             self.assertIn(text, self.report())
 
     def test_gate_gives_the_seed_to_a_script_that_runs_maven(self) -> None:
-        self.commit({"ci": "takes = 0\nscript = x\nmaven = yes"}, ci=PASSES)
+        self.commit({"ci": "takes = 0\nscript = x\nseeded = yes"}, ci=PASSES)
 
         self.assertEqual(self.gate(), 0)
         self.assertRegex(self.calls()[0], r"^suite ci .* -Dlogkv.seed=\d+$")
@@ -171,6 +171,20 @@ class DriverTest(unittest.TestCase):
         self.assertEqual(self.gate(), 1)
         for skip in ["A#m[1] (why)", "A#m2 (why)", "man page (no man)"]:
             self.assertIn(skip, self.printed)
+        self.assertEqual(self.gate(), 1)
+        self.assertCountEqual(self.called(), ["a", "b", "c", "d", "a", "c", "d"])
+
+    def test_gate_interrupted_after_a_failed_test_has_failed(self) -> None:
+        self.commit(a="report \"<testcase classname='p.A' name='m'><failure/></testcase>\"")
+        run = processes.run
+
+        def interrupted(command: list[str], checkout: Path, log: Path, seconds: float, stop: threading.Event) -> str:
+            run(command, checkout, log, seconds, stop)
+            return processes.INTERRUPTED
+
+        with mock.patch.object(processes, "run", interrupted):
+            self.assertEqual(self.gate(), 1)
+        self.assertIn("A#m failed", self.report())
 
     def test_gate_runs_two_lanes_between_the_lone_parts(self) -> None:
         alone = "takes = 0\nalone = yes"
@@ -242,6 +256,15 @@ class DriverTest(unittest.TestCase):
         self.assertIn("5 passed, 0 failed", self.printed)
         self.assertRaisesRegex(UsageError, "'c' is not one of", self.soak, "1", "c")
         self.assertRaisesRegex(UsageError, "give the minutes", self.soak, "b")
+
+    def test_soak_starts_with_what_the_gate_omits_and_names_what_it_has_not_run(self) -> None:
+        keys = {name: "takes = 0\nsoak = whole" for name in "abcdef"} | {"z": "omitted = long\nsoak = whole"}
+        self.commit(keys, z="skipped Z m", **dict.fromkeys("abcdef", PASSES))
+
+        self.assertEqual(self.soak("1"), 0)
+        self.assertEqual(self.called()[0], "z")
+        self.assertIn("skipped: p.Z#m (why)", self.printed)
+        self.assertIn("the time ended before: " + " ".join(sorted(set(keys) - set(self.called()))), self.printed)
 
     def test_the_projects_tables_are_valid(self) -> None:
         table = suites.parse((ROOT / suites.TABLE).read_text(encoding="utf-8"))

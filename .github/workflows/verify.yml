@@ -30,9 +30,9 @@ jobs:
       - if: runner.os == 'Linux'
         run: .ci/run
       - if: runner.os == 'macOS'
-        run: ./mvnw -B verify
+        run: ./mvnw -B verify && ./mvnw -B -Prest test
       - if: runner.os == 'Windows'
-        run: ./mvnw.cmd -B verify
+        run: ./mvnw.cmd -B verify && ./mvnw.cmd -B -Prest test
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

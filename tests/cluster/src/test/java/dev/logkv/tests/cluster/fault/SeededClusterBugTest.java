@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Shows on real processes that the workload and the checker find bugs. */
-@InSuite("faults")
+@InSuite("bugs")
 class SeededClusterBugTest {
     /** Whether a fault exposes the bug depends on races. */
     private static final int ATTEMPTS = 300;
