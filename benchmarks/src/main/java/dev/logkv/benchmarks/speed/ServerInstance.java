@@ -127,7 +127,7 @@ final class ServerInstance implements Instance {
 
     /** The mix writes so little that timing decides whether a flush falls into a phase. */
     private boolean counts(String kind) {
-        return traffic != Traffic.MIX || kind.equals("appended");
+        return !traffic.equals(Traffic.MIX) || kind.equals("appended");
     }
 
     @Override
