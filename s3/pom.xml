@@ -44,12 +44,11 @@
             <artifactId>url-connection-client</artifactId>
             <version>${aws.version}</version>
         </dependency>
-        <!-- The credential chain loads these for web identities, assumed roles and single sign-on. -->
+        <!-- These are for web identities, assumed roles and single sign-on. -->
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>sts</artifactId>
             <version>${aws.version}</version>
-            <scope>runtime</scope>
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>

@@ -3,6 +3,7 @@ package dev.logkv;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,19 @@ import org.jspecify.annotations.Nullable;
  * other.
  */
 public interface BackupStorage {
+
+    /**
+     * The storage did not answer, or reported a failure that will pass. A restore waits and repeats
+     * such a call.
+     */
+    final class Unavailable extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** Creates the exception. */
+        public Unavailable(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
 
     /**
      * Returns the URL of this storage, without secrets. It identifies the repository in messages
@@ -46,7 +60,8 @@ public interface BackupStorage {
 
     /**
      * Returns the full names and the sizes of all objects whose names start with a prefix. Names
-     * with a {@code /} after the prefix are cut off behind it, and have the size 0.
+     * with a {@code /} after the prefix are cut off behind it, and have the size 0. So has an
+     * object that cannot be read because it is archived.
      */
     SortedMap<String, Long> list(String prefix) throws IOException;
 
@@ -56,6 +71,23 @@ public interface BackupStorage {
      */
     default void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
         list(prefix).forEach(visitor::accept);
+    }
+
+    /**
+     * Returns those of the same objects whose names are greater than a name. A storage overrides
+     * this if it can skip the others.
+     */
+    default SortedMap<String, Long> listAfter(String prefix, String name) throws IOException {
+        return new TreeMap<>(list(prefix)).tailMap(name + '\0');
+    }
+
+    /**
+     * Creates or replaces an object with the content of another, without transferring it.
+     *
+     * @return false if the storage cannot do that, or the source is missing
+     */
+    default boolean copy(String source, String name) throws IOException {
+        return false;
     }
 
     /** Deletes those of the named objects that exist, in any order. */

@@ -2,7 +2,6 @@ package dev.logkv.s3;
 
 import dev.logkv.BackupStorage;
 import dev.logkv.BackupStorageProvider;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,11 +10,8 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
-import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
-import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -25,17 +21,10 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  * use.
  */
 public final class S3Provider implements BackupStorageProvider {
-    private static final Pattern URL = Pattern.compile("s3://([\\w.-]{3,255})(?:/(.*))?");
+    private static final Pattern URL =
+            Pattern.compile("s3://([\\w.-]{3,255})(?:/([^?]*))?(?:\\?(.*))?");
 
     private static final int ATTEMPTS_MAX = 5;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
-    /**
-     * Ends an upload that hangs, which no socket timeout does. Eight parallel chunks need about 1
-     * Mbit/s.
-     */
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);
 
     /** For the service loader. */
     public S3Provider() {}
@@ -48,14 +37,19 @@ public final class S3Provider implements BackupStorageProvider {
     @Override
     public BackupStorage open(String url) {
         Matcher parts = URL.matcher(url);
-        if (!parts.matches() || url.contains("?")) {
+        if (!parts.matches()) {
             // The URL is not repeated, because it may contain a secret.
             throw new IllegalArgumentException(
                     "the URL must be s3://BUCKET/PREFIX; credentials and the endpoint come from the AWS_ variables");
         }
         try {
+            AwsSettings settings = AwsSettings.ofProcess();
+            Uploads uploads = Uploads.of(parts.group(3), settings.allowsChecksumHeaders());
             return new S3Storage(
-                    client(), parts.group(1), Optional.ofNullable(parts.group(2)).orElse(""));
+                    client(settings),
+                    parts.group(1),
+                    Optional.ofNullable(parts.group(2)).orElse(""),
+                    uploads);
         } catch (SdkClientException e) {
             throw new IllegalArgumentException(
                     "the AWS settings are invalid: " + e.getMessage(), e);
@@ -66,7 +60,7 @@ public final class S3Provider implements BackupStorageProvider {
      * The client keeps no connections or threads of its own while it is idle, so it need not be
      * closed.
      */
-    private static S3Client client() {
+    private static S3Client client(AwsSettings settings) {
         boolean hasEndpoint =
                 AwsClientEndpointProvider.builder()
                         .serviceEndpointOverrideEnvironmentVariable("AWS_ENDPOINT_URL_S3")
@@ -74,21 +68,19 @@ public final class S3Provider implements BackupStorageProvider {
                         .serviceProfileProperty("s3")
                         .resolveFromOverrides()
                         .isPresent();
-        // Other servers seldom have a DNS name per bucket. Amazon redirects to a bucket's region.
-        return builder()
-                .region(region())
-                .forcePathStyle(hasEndpoint)
-                .crossRegionAccessEnabled(!hasEndpoint)
+        SdkHttpClient http = UrlConnectionHttpClient.create(new Connections(settings));
+        return builder(http)
+                .region(settings.region())
+                .credentialsProvider(settings.credentials(http))
+                .forcePathStyle(settings.hasPathStyle(hasEndpoint))
+                .crossRegionAccessEnabled(!hasEndpoint) // Amazon redirects to a bucket's region
                 .build();
     }
 
-    /** Returns a builder with the timeouts and retries. */
-    static S3ClientBuilder builder() {
+    /** Returns a builder with the retries. */
+    static S3ClientBuilder builder(SdkHttpClient http) {
         return S3Client.builder()
-                .httpClientBuilder(
-                        UrlConnectionHttpClient.builder()
-                                .connectionTimeout(CONNECT_TIMEOUT)
-                                .socketTimeout(READ_TIMEOUT))
+                .httpClient(http)
                 // Not every server knows chunked uploads with trailing checksums.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -96,25 +88,9 @@ public final class S3Provider implements BackupStorageProvider {
                 .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false))
                 .overrideConfiguration(
                         settings ->
-                                settings.apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
-                                        .retryStrategy(
-                                                AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                                        .maxAttempts(ATTEMPTS_MAX)
-                                                        .build()));
-    }
-
-    private static Region region() {
-        try {
-            return new AwsRegionProviderChain(
-                            new SystemSettingsRegionProvider(),
-                            () ->
-                                    Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION"))
-                                            .map(Region::of)
-                                            .orElse(null),
-                            new AwsProfileRegionProvider())
-                    .getRegion();
-        } catch (SdkClientException unset) {
-            return Region.US_EAST_1;
-        }
+                                settings.retryStrategy(
+                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                                .maxAttempts(ATTEMPTS_MAX)
+                                                .build()));
     }
 }

@@ -4,15 +4,13 @@ import dev.logkv.BackupStorage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -22,9 +20,10 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Error;
-import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * A prefix of an S3 bucket as the storage of backups. {@link dev.logkv.Backup#at} creates one; use
@@ -40,12 +39,21 @@ public final class S3Storage implements BackupStorage {
     private static final int PREFIX_CHARS_MAX = 256;
 
     private static final int CONFLICT_ATTEMPTS_MAX = 5;
+    private static final int BAD_REQUEST = 400;
+    private static final int METHOD_NOT_ALLOWED = 405;
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
+    private static final Set<ObjectStorageClass> ARCHIVES =
+            EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
+
     private final S3Client client;
     private final String bucket;
+    private final Uploads uploads;
+
+    /** Whether the server has refused {@code DeleteObjects}, which some lack. */
+    private volatile boolean deletesSingly;
 
     /** Empty, or ends with a slash. */
     private final String root;
@@ -57,6 +65,11 @@ public final class S3Storage implements BackupStorage {
      * @param prefix empty, or a path such as {@code backups/orders}
      */
     public S3Storage(S3Client client, String bucket, String prefix) {
+        this(client, bucket, prefix, Uploads.DEFAULT);
+    }
+
+    S3Storage(S3Client client, String bucket, String prefix, Uploads uploads) {
+        this.uploads = uploads;
         this.client = client;
         this.bucket = bucket;
         this.root = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
@@ -77,7 +90,7 @@ public final class S3Storage implements BackupStorage {
         try {
             client.putObject(upload(name, content).build(), body(content));
         } catch (SdkException | UncheckedIOException e) {
-            throw failure("PutObject", e);
+            throw Failures.of("PutObject", e);
         }
     }
 
@@ -88,30 +101,44 @@ public final class S3Storage implements BackupStorage {
                 client.putObject(upload(name, content).ifNoneMatch("*").build(), body(content));
                 return true;
             } catch (SdkException | UncheckedIOException e) {
-                if (status(e) == PRECONDITION_FAILED) {
+                if (Failures.status(e) == PRECONDITION_FAILED) {
                     return false;
                 }
+                if (Failures.status(e) == Failures.NOT_IMPLEMENTED) {
+                    throw new IOException(
+                            Failures.of("PutObject", e).getMessage()
+                                    + ". If the storage lacks conditional writes (If-None-Match), give --backup-single-writer (Backup.asOnlyWriter)",
+                            e);
+                }
                 // A conflict with a concurrent request does not say whether the object exists.
-                if (status(e) != CONFLICT || attempt == CONFLICT_ATTEMPTS_MAX) {
-                    throw failure("PutObject", e);
+                if (Failures.status(e) != CONFLICT || attempt == CONFLICT_ATTEMPTS_MAX) {
+                    throw Failures.of("PutObject", e);
                 }
             }
         }
     }
 
-    /** The server refuses content that does not match the checksum. */
     private PutObjectRequest.Builder upload(String name, byte[] content) {
-        var checksum = new CRC32();
-        checksum.update(content);
-        return PutObjectRequest.builder()
-                .bucket(bucket)
-                .key(root + name)
-                .checksumCRC32(
-                        Base64.getEncoder()
-                                .encodeToString(
-                                        ByteBuffer.allocate(Integer.BYTES)
-                                                .putInt((int) checksum.getValue())
-                                                .array()));
+        return uploads.put(content).bucket(bucket).key(root + name);
+    }
+
+    @Override
+    public boolean copy(String source, String name) throws IOException {
+        try {
+            client.copyObject(
+                    uploads.copy()
+                            .sourceBucket(bucket)
+                            .sourceKey(root + source)
+                            .destinationBucket(bucket)
+                            .destinationKey(root + name)
+                            .build());
+            return true;
+        } catch (SdkException | UncheckedIOException e) {
+            if (Failures.of("CopyObject", e) instanceof Unavailable outage) {
+                throw outage;
+            }
+            return false;
+        }
     }
 
     /** Unlike {@link RequestBody#fromBytes}, this makes no copy. */
@@ -135,10 +162,10 @@ public final class S3Storage implements BackupStorage {
         } catch (NoSuchKeyException e) {
             return null;
         } catch (SdkException | UncheckedIOException e) {
-            if (status(e) == RANGE_NOT_SATISFIABLE) {
+            if (Failures.status(e) == RANGE_NOT_SATISFIABLE) {
                 return new byte[0];
             }
-            throw failure("GetObject", e);
+            throw Failures.of("GetObject", e);
         }
     }
 
@@ -167,17 +194,31 @@ public final class S3Storage implements BackupStorage {
 
     @Override
     public void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
+        list(prefix, null, visitor);
+    }
+
+    @Override
+    public SortedMap<String, Long> listAfter(String prefix, String name) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        list(prefix, root + name, sizes::put);
+        return sizes.tailMap(name + '\0');
+    }
+
+    private void list(String prefix, @Nullable String afterKey, ObjLongConsumer<String> visitor)
+            throws IOException {
         try {
             for (ListObjectsV2Response page :
                     client.listObjectsV2Paginator(
                             request ->
-                                    request.bucket(bucket).prefix(root + prefix).delimiter("/"))) {
-                page.contents()
-                        .forEach(
-                                object ->
-                                        visitor.accept(
-                                                object.key().substring(root.length()),
-                                                object.size()));
+                                    request.bucket(bucket)
+                                            .prefix(root + prefix)
+                                            .startAfter(afterKey)
+                                            .delimiter("/"))) {
+                for (S3Object object : page.contents()) {
+                    boolean isArchived = ARCHIVES.contains(object.storageClass());
+                    visitor.accept(
+                            object.key().substring(root.length()), isArchived ? 0 : object.size());
+                }
                 page.commonPrefixes()
                         .forEach(
                                 level ->
@@ -185,24 +226,34 @@ public final class S3Storage implements BackupStorage {
                                                 level.prefix().substring(root.length()), 0L));
             }
         } catch (SdkException | UncheckedIOException e) {
-            throw failure("ListObjectsV2", e);
+            throw Failures.of("ListObjectsV2", e);
         }
     }
 
     @Override
     public void delete(List<String> names) throws IOException {
-        try {
-            if (names.size() == 1) {
-                client.deleteObject(request -> request.bucket(bucket).key(root + names.getFirst()));
-                return;
+        int done = 0;
+        while (names.size() - done > 1 && !deletesSingly) {
+            List<String> batch = names.subList(done, Math.min(names.size(), done + DELETIONS_MAX));
+            try {
+                deleteBatch(batch);
+                done += batch.size();
+            } catch (SdkException | UncheckedIOException e) {
+                if (!List.of(BAD_REQUEST, METHOD_NOT_ALLOWED, Failures.NOT_IMPLEMENTED)
+                        .contains(Failures.status(e))) {
+                    throw Failures.of("DeleteObjects", e);
+                }
+                deletesSingly = true;
             }
-            for (int from = 0; from < names.size(); from += DELETIONS_MAX) {
-                deleteBatch(names.subList(from, Math.min(names.size(), from + DELETIONS_MAX)));
+        }
+        for (String name : names.subList(done, names.size())) {
+            try {
+                client.deleteObject(request -> request.bucket(bucket).key(root + name));
+            } catch (NoSuchKeyException e) {
+                // Unlike Amazon's, some servers report that a single object was already gone.
+            } catch (SdkException | UncheckedIOException e) {
+                throw Failures.of("DeleteObject", e);
             }
-        } catch (NoSuchKeyException e) {
-            // Unlike Amazon's, some servers report that a single object was already gone.
-        } catch (SdkException | UncheckedIOException e) {
-            throw failure("DeleteObject", e);
         }
     }
 
@@ -223,34 +274,5 @@ public final class S3Storage implements BackupStorage {
                         "DeleteObjects failed with " + error.code() + ": " + error.message());
             }
         }
-    }
-
-    private static int status(RuntimeException failure) {
-        return failure instanceof S3Exception reply ? reply.statusCode() : 0;
-    }
-
-    /** Omits request ids and attempt counts, so that one cause always has the same text. */
-    private static IOException failure(String operation, RuntimeException cause) {
-        if (cause instanceof S3Exception reply && reply.awsErrorDetails() != null) {
-            AwsErrorDetails details = reply.awsErrorDetails();
-            return new IOException(
-                    operation
-                            + " failed with status "
-                            + reply.statusCode()
-                            + (details.errorCode() == null
-                                    ? ""
-                                    : ", " + details.errorCode() + ": " + details.errorMessage()),
-                    cause);
-        }
-        String message =
-                String.valueOf(
-                        cause instanceof SdkException known
-                                ? known.rawMessage()
-                                : cause.getMessage());
-        return new IOException(
-                message.startsWith("Unable to load credentials from any")
-                        ? "found no usable AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"
-                        : operation + " failed: " + message,
-                cause);
     }
 }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.logkv.Backup;
+import dev.logkv.BackupStorage;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +18,17 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
  * Tests the replies that S3 documents but a healthy server seldom sends, with a scripted one on
@@ -39,7 +46,9 @@ class S3StorageTest {
     private final HttpServer server =
             HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", this::answer);
     private final S3Client client =
-            S3Provider.builder()
+            S3Provider.builder(
+                            UrlConnectionHttpClient.create(
+                                    new Connections(new AwsSettings(Map.of(), Map.of()))))
                     .region(Region.US_EAST_1)
                     .forcePathStyle(true)
                     .endpointOverride(
@@ -134,8 +143,85 @@ class S3StorageTest {
         ok("<DeleteResult/>");
         ok("<DeleteResult><Error><Key>p/a</Key><Code>AccessDenied</Code></Error></DeleteResult>");
 
-        assertThatThrownBy(() -> storage.delete(Collections.nCopies(1_001, "a")))
+        assertThatThrownBy(() -> storage.delete(Collections.nCopies(1_002, "a")))
                 .hasMessageContaining("AccessDenied");
+    }
+
+    @Test
+    void delete_withoutBatches_deletesEachObject() throws IOException {
+        error(501, "NotImplemented");
+        IntStream.range(0, 4).forEach(_ -> ok(""));
+
+        storage.delete(List.of("a", "b"));
+        storage.delete(List.of("c", "d"));
+
+        assertThat(requests)
+                .extracting(HttpExchange::getRequestMethod)
+                .containsExactly("POST", "DELETE", "DELETE", "DELETE", "DELETE");
+    }
+
+    @Test
+    void listAfter_startsThere_andGivesArchivedObjectsNoSize() throws IOException {
+        ok(
+                "<ListBucketResult><Contents><Key>p/b</Key><Size>3</Size><StorageClass>GLACIER</StorageClass></Contents>"
+                        + "<Contents><Key>p/c</Key><Size>3</Size><StorageClass>GLACIER_IR</StorageClass></Contents></ListBucketResult>");
+
+        assertThat(storage.listAfter("", "a")).isEqualTo(Map.of("b", 0L, "c", 3L));
+        assertThat(requests.getLast().getRequestURI()).hasParameter("start-after", "p/a");
+    }
+
+    @Test
+    void putAndCopy_carryTheEncryptionAndTheChosenChecksum() throws IOException {
+        var encrypting =
+                new S3Storage(client, "bucket", "p", Uploads.of("sse-kms-key-id=alias%2Fk", false));
+        ok("");
+        ok("<CopyObjectResult/>");
+        error(404, "NoSuchKey");
+
+        encrypting.put("a", new byte[1]);
+        assertThat(encrypting.copy("a", "b")).isTrue();
+        assertThat(encrypting.copy("c", "d")).isFalse();
+
+        for (HttpExchange request : requests) {
+            assertThat(request.getRequestHeaders().getFirst("x-amz-server-side-encryption"))
+                    .isEqualTo("aws:kms");
+            assertThat(
+                            request.getRequestHeaders()
+                                    .getFirst("x-amz-server-side-encryption-aws-kms-key-id"))
+                    .isEqualTo("alias/k");
+        }
+        assertThat(requests.getFirst().getRequestHeaders().keySet())
+                .contains("Content-md5")
+                .noneMatch(name -> name.contains("checksum"));
+        assertThat(requests.get(1).getRequestHeaders().getFirst("x-amz-copy-source"))
+                .isEqualTo("bucket/p/a");
+    }
+
+    @Test
+    void refusals_giveTheReasonAndTheRemedy_andAreNoOutage() {
+        error(501, "NotImplemented");
+        error(403, "InvalidObjectState");
+        replies.add(new Reply(403, "<html><h1>Blocked by\npolicy</h1></html>", 0));
+
+        assertThatThrownBy(() -> storage.putIfAbsent("a", new byte[1]))
+                .hasMessageContaining("--backup-single-writer");
+        assertThatThrownBy(() -> storage.get("a", 0, 1)).hasMessageContaining("lifecycle rule");
+        assertThatThrownBy(() -> storage.get("a", 0, 1))
+                .isExactlyInstanceOf(IOException.class)
+                .hasMessage("GetObject failed with status 403: Blocked by policy");
+    }
+
+    @Test
+    void failures_thatMayPass_areOutages() {
+        for (RuntimeException failure :
+                List.of(
+                        S3Exception.builder().statusCode(503).build(),
+                        S3Exception.builder().statusCode(429).build(),
+                        StsException.builder().statusCode(500).build(),
+                        SdkClientException.create("refused", new ConnectException()))) {
+            assertThat(Failures.of("GetObject", failure))
+                    .isInstanceOf(BackupStorage.Unavailable.class);
+        }
     }
 
     @Test

@@ -50,6 +50,14 @@ record NestedStorage(BackupStorage parent, String level) implements BackupStorag
     }
 
     @Override
+    public SortedMap<String, Long> listAfter(String prefix, String name) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        parent.listAfter(full(prefix), full(name))
+                .forEach((found, size) -> sizes.put(found.substring(level.length() + 1), size));
+        return sizes;
+    }
+
+    @Override
     public void delete(List<String> names) throws IOException {
         parent.delete(names.stream().map(this::full).toList());
     }
