@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -164,6 +165,27 @@ public final class Backup {
     }
 
     /**
+     * Returns a handle to the same repository for an object store that lacks conditional writes. A
+     * later writer still fences off an earlier one, unless their requests overlap. Then both may
+     * continue, and delete objects that the other's backups need.
+     */
+    public Backup asOnlyWriter() {
+        return new Backup(repository.asOnlyWriter(), listener, line);
+    }
+
+    /**
+     * Returns a handle to the same repository whose restores of the newest state or of a time end
+     * early if a part of the log is lost or corrupt. Otherwise they fail, and name the last point
+     * that can be restored.
+     *
+     * @param most the longest time from the last intact write to the wanted point
+     * @param warnings is told on the calling thread whenever a restore has ended early
+     */
+    public Backup allowingLoss(Duration most, Consumer<String> warnings) {
+        return new Backup(repository.allowingLoss(most, warnings), listener, line);
+    }
+
+    /**
      * Backs up the current state of a store. The backup is durable when this returns. The store may
      * be open in this process or another, and remains usable. Buffered writes are included once
      * they have been synced.
@@ -264,6 +286,17 @@ public final class Backup {
     }
 
     /**
+     * Starts the continuous backup of any replica of a {@linkplain #shard shard}; each node of a
+     * cluster calls this. The replica that the repository names continues, whether it leads or not,
+     * because another would have to upload its own files. The others stand by until one {@linkplain
+     * ContinuousBackup.Replica#replaces replaces} it. Otherwise like {@link #startAsLeader}.
+     */
+    public ContinuousBackup startAsReplica(
+            Path store, ContinuousBackup.Policy policy, ContinuousBackup.Replica replica) {
+        return repository.asReplica(replica).start(store, policy);
+    }
+
+    /**
      * Returns whether no backup was ever completed here. Throws if that is unknown, as during an
      * outage.
      */
@@ -321,9 +354,11 @@ public final class Backup {
     }
 
     /**
-     * Restores the newest backup.
+     * Restores the newest backup. Once an object store has answered this handle, a request waits
+     * for up to 15 minutes while it is {@linkplain BackupStorage.Unavailable unavailable}.
      *
-     * @param target a new or empty directory for the store. A failed restore leaves nothing in it
+     * @param target a new or empty directory for the store. A failed restore leaves nothing in it,
+     *     unless the object store has failed; the next attempt then reuses what was downloaded
      * @throws LogKVException.Corruption if a required file is corrupt
      * @throws IllegalArgumentException if there is no backup, or if the newest one is of a copy
      *     whose original also has backups here; see {@link #adopting}. A restored store counts as a

@@ -2,7 +2,9 @@ package dev.logkv;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backup that {@linkplain Backup#start runs in the background} and copies a store's new writes
@@ -31,6 +33,43 @@ public interface ContinuousBackup extends AutoCloseable {
     record Leader(UUID cluster, int shard, long term, int firstSlot, int lastSlot) {}
 
     /**
+     * A replica of a shard, as its {@linkplain Backup#startAsReplica backup} sees it. The backup's
+     * thread calls these methods about once a second, and they must not block.
+     */
+    interface Replica {
+
+        /**
+         * The backup of a replica that is further behind pauses, and then starts a new timeline.
+         */
+        Duration STALENESS_MAX = Duration.ofSeconds(5);
+
+        /** Returns the cluster, the shard, and the term and slots that the replica has applied. */
+        Leader identity();
+
+        /** Returns the id of the replica's node, or null if the repository is not to record it. */
+        @Nullable UUID node();
+
+        /** Returns how long ago the replica last had all writes of its shard. */
+        Duration staleness();
+
+        /** Returns how often the replica has caught up after exceeding {@link #STALENESS_MAX}. */
+        long lapses();
+
+        /**
+         * Returns whether this replica should take the backup over now.
+         *
+         * @param writer the other node that backs the shard up; null if no node of this cluster
+         *     does, or if that one has committed nothing for five minutes
+         */
+        boolean replaces(@Nullable UUID writer);
+
+        /** Returns the shard from which a split has made this one, if that is known. */
+        default OptionalInt parent() {
+            return OptionalInt.empty();
+        }
+    }
+
+    /**
      * The settings of a continuous backup.
      *
      * @param retention how long each point in time stays restorable. The two newest backups are
@@ -40,8 +79,10 @@ public interface ContinuousBackup extends AutoCloseable {
      * @param logBytesMax the disk space for log that has yet to be copied. If an outage outlasts
      *     it, the backup resumes from the tables, and the points in time in between cannot be
      *     restored
+     * @param interval the time between copies of the log, from a second to a minute. A longer one
+     *     costs fewer requests, and loses more writes with the machine
      */
-    record Policy(Duration retention, Duration every, long logBytesMax) {
+    record Policy(Duration retention, Duration every, long logBytesMax, Duration interval) {
         private static final Duration TIME_MAX = Duration.ofDays(36_500);
 
         /** Seven days of retention, hourly backups, and 1 GiB of log. */
@@ -51,6 +92,11 @@ public interface ContinuousBackup extends AutoCloseable {
         public Policy {
             check("retention", retention);
             check("interval", every);
+            if (interval.toSeconds() < 1 || interval.toMillis() > 60_000) {
+                throw new IllegalArgumentException(
+                        "the interval between copies of the log is %s ms; must be between 1 second and 1 minute"
+                                .formatted(interval.toMillis()));
+            }
             if (logBytesMax < 1) {
                 throw new IllegalArgumentException(
                         "the log kept for backups is "
@@ -59,9 +105,14 @@ public interface ContinuousBackup extends AutoCloseable {
             }
         }
 
+        /** Creates a policy that copies the log every second. */
+        public Policy(Duration retention, Duration every, long logBytesMax) {
+            this(retention, every, logBytesMax, Duration.ofSeconds(1));
+        }
+
         /** Returns this policy with another retention period. */
         public Policy withRetention(Duration period) {
-            return new Policy(period, every, logBytesMax);
+            return new Policy(period, every, logBytesMax, interval);
         }
 
         private static void check(String name, Duration time) {
@@ -84,6 +135,9 @@ public interface ContinuousBackup extends AutoCloseable {
      * @param uploadedBytes the bytes written to the repository since the start
      * @param failures the number of failed attempts since the start
      * @param problem why the backup is failing; empty while it works
+     * @param warning what is wrong although the newest state can be restored, such as a refused
+     *     deletion
+     * @param isStandingBy whether this is a {@link Replica} that does not back its shard up now
      */
     record Status(
             boolean hasBackup,
@@ -91,5 +145,27 @@ public interface ContinuousBackup extends AutoCloseable {
             long sequence,
             long uploadedBytes,
             long failures,
-            Optional<String> problem) {}
+            Optional<String> problem,
+            Optional<String> warning,
+            boolean isStandingBy) {
+
+        /** Creates the state of an active backup without a warning. */
+        public Status(
+                boolean hasBackup,
+                Duration lag,
+                long sequence,
+                long uploadedBytes,
+                long failures,
+                Optional<String> problem) {
+            this(
+                    hasBackup,
+                    lag,
+                    sequence,
+                    uploadedBytes,
+                    failures,
+                    problem,
+                    Optional.empty(),
+                    false);
+        }
+    }
 }

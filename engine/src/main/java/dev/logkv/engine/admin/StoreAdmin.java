@@ -321,4 +321,26 @@ public final class StoreAdmin {
             throw new IllegalStateException(e);
         }
     }
+
+    /**
+     * Checks that a directory without a store does not have the restored shards of a cluster. A new
+     * store there would be served in place of their data.
+     *
+     * @throws LogKVException.Io if it has
+     */
+    public static void checkHasNoShards(FileSystem fileSystem, Path directory) throws IOException {
+        if (fileSystem.isDirectory(directory.resolve("shards.tmp-restore"))) {
+            throw new LogKVException.Io(
+                    "the restore into " + directory + " was interrupted; run it again", null);
+        }
+        Path shards = directory.resolve("shards");
+        for (String shard : fileSystem.subdirectories(shards)) {
+            if (fileSystem.isDirectory(shards.resolve(shard, "store"))) {
+                throw new LogKVException.Io(
+                        "%s has the restored shards of a cluster, and is not a store. Found the cluster with 'logkv serve %s --cluster-init'"
+                                .formatted(directory, directory),
+                        null);
+            }
+        }
+    }
 }

@@ -84,40 +84,9 @@ final class Admission {
         }
     }
 
-    /**
-     * Checks that the store may adopt the repository without an operator: it continues the newest
-     * backup, or has replaced that backup's store. Otherwise a machine that comes back would make
-     * its stale data the newest.
-     */
-    void checkSuccessor() throws IOException {
-        checkRelated();
-        if (places.isAdopting() || contents.backups().isEmpty()) {
-            return;
-        }
-        StoredBackup newest = contents.backups().getLast();
-        if (Continuity.of(newest, state) != Continuity.BROKEN) {
-            decide(); // refuses a copy beside its original
-            return;
-        }
-        boolean isRestoredLater =
-                StoreIds.restoredMillis(state.branch()).orElse(0)
-                        > StoreIds.restoredMillis(newest.version().branch()).orElse(0);
-        boolean isRepaired =
-                !newest.storeId().equals(state.storeId())
-                        && newest.lineage().location().isSamePlace(location);
-        if (!(isRestoredLater || isRepaired)
-                || contents.backups().stream().anyMatch(backup -> backup.isOf(state))) {
-            throw new IllegalArgumentException(
-                    "%s does not continue the newest backup in %s, which is of %s. Restore that backup, or if this store is the right one, back it up once with --adopt (Backup.adopting)"
-                            .formatted(
-                                    store,
-                                    places.site().text(),
-                                    newest.lineage().location().text()));
-        }
-    }
-
-    private void checkRelated() {
-        if (contents.backups().isEmpty() || places.leader() != null) {
+    /** Checks that the backups are of this store, or of a copy of it. */
+    void checkRelated() {
+        if (contents.backups().isEmpty() || places.role() != null) {
             return;
         }
         UUID known = contents.backups().getLast().storeId();
@@ -218,14 +187,13 @@ final class Admission {
 
     /** A replica that leads again starts a new timeline, so that only one is in use at any time. */
     private boolean hasLedBefore(StoredBackup previous) {
-        return places.leader() != null
-                && previous.number() != contents.backups().getLast().number();
+        return places.role() != null && previous.number() != contents.backups().getLast().number();
     }
 
     private Lineage.Fork newFork() {
         OptionalLong restored = StoreIds.restoredMillis(state.branch());
         return restored.isPresent()
-                        && places.leader() == null
+                        && places.role() == null
                         && contents.backups().stream().noneMatch(backup -> backup.isOf(state))
                 ? new Lineage.Fork(contents.nextNumber(), restored.getAsLong(), true)
                 : Lineage.Fork.after(contents.nextNumber(), contents.backups());

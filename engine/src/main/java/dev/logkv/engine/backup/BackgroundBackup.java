@@ -2,8 +2,6 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
-import dev.logkv.ProgressListener;
-import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -24,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps its claim on the repository through failures. If it claimed again after an outage, it
  * would fence off the machine that has replaced it meanwhile. Once fenced off itself, it returns
- * only after the other writer has finished or fallen silent, and only if this store still owns the
- * repository, as after a manual backup or prune.
+ * when {@link Standby} allows that.
  */
 public final class BackgroundBackup implements ContinuousBackup {
     private static final long CLOSE_MILLIS = 10_000;
@@ -36,23 +34,14 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** The longest pause after other failures, whose retries read much more and seldom help. */
     private static final long RETRY_MILLIS_MAX = 60_000;
 
-    /**
-     * A longer log than this and than the tables causes a new backup, since a restored store must
-     * replay it.
-     */
-    private static final long LOG_BYTES_MIN = 256 << 20;
-
-    /** A longer log always does, since its memtables must fit into memory. */
-    private static final long LOG_BYTES_MAX = 1 << 30;
+    /** The pause after a first failure, and while a replica stands by. */
+    private static final long PAUSE_MILLIS_MIN = 1_000;
 
     /**
      * Backups that are kept at any age, so that a clock that jumps ahead cannot leave only a new
      * one.
      */
     private static final int KEEP_MIN = 2;
-
-    /** A writer whose head is unchanged for this long, five heartbeats, counts as dead. */
-    private static final long SILENCE_MILLIS = 300_000;
 
     private final RepositoryPaths places;
     private final Scheduler scheduler;
@@ -75,16 +64,13 @@ public final class BackgroundBackup implements ContinuousBackup {
     private volatile BackupFollower.@Nullable Reach earlierReach;
     private final AtomicLong earlierBytes = new AtomicLong();
 
-    // Only for the backup's thread. Times are the scheduler's.
+    private volatile boolean isStandingBy;
+
+    // Only for the backup's thread.
+    private final Standby standby;
     private boolean isFenced;
-    private long foreignHead;
-    private long foreignHeadMillis;
     private boolean mustResume;
-    private boolean isBackupOwed;
-    private long dueMillis;
     private long pauseMillis;
-    private long backedUpSequence = -1;
-    private long backedUpLogBytes;
 
     BackgroundBackup(RepositoryPaths places, InstantSource clock, Path store, Policy policy) {
         this.places = places;
@@ -93,6 +79,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         this.store = store;
         this.policy = policy;
         this.startMillis = clock.millis();
+        this.standby = new Standby(places, store);
+        this.isStandingBy = isReplica();
     }
 
     /** Runs rounds until {@link #close}. */
@@ -129,13 +117,17 @@ public final class BackgroundBackup implements ContinuousBackup {
     private long round(boolean isLast) {
         long began = scheduler.millis();
         try {
-            copy(isLast);
+            BackupFollower current = isPaused(isLast) ? null : copy(isLast);
             pauseMillis = 0;
-            if (problem != null && !isBackupOwed) {
+            if (current == null) {
+                problem = isStandingBy ? null : problem;
+                return PAUSE_MILLIS_MIN;
+            }
+            if (problem != null && !current.isBackupOwed()) {
                 problem = null;
                 log(Level.INFO, "the backup to " + places.site().text() + " works again");
             }
-            return Math.max(0, began + BackupFollower.COPY_MILLIS - scheduler.millis());
+            return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
         } catch (CancellationException closed) {
             return 0;
         } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
@@ -149,51 +141,88 @@ public final class BackgroundBackup implements ContinuousBackup {
             pauseMillis =
                     Math.clamp(
                             2 * pauseMillis,
-                            BackupFollower.COPY_MILLIS,
+                            PAUSE_MILLIS_MIN,
                             isOutage ? OUTAGE_MILLIS_MAX : RETRY_MILLIS_MAX);
             return pauseMillis;
         }
     }
 
-    private void copy(boolean isLast) throws IOException {
+    /** Returns whether the store is a replica that takes turns with others. */
+    private boolean isReplica() {
+        ShardRole role = places.role();
+        return role != null && role.replica().node() != null;
+    }
+
+    private boolean isPaused(boolean isLast) throws IOException {
+        if (!isReplica()) {
+            return false;
+        }
+        ShardRole role = Objects.requireNonNull(places.role());
         BackupFollower current = follower;
-        if (current == null) {
-            current = begin();
+        if (current != null && current.hasLapsed()) {
+            current.fork();
+            mustResume = true;
         }
-        if (mustResume) {
-            current.resume();
-            mustResume = false;
+        if (role.isBehind()) {
+            if (current != null && current.isLocal()) {
+                closeFollower(); // a successor needs the lock
+            }
+            return true;
         }
-        boolean isDue = scheduler.millis() >= dueMillis;
-        if (!current.extend(isLast)
-                || (!isLast && (isDue || (!isBackupOwed && hasLongLog(current.latest()))))) {
-            backUp(current, isDue);
+        if (current == null && !(isLast && isStandingBy)) {
+            isStandingBy = !standby.isTurnOf(role.replica());
         }
+        return isStandingBy;
+    }
+
+    private BackupFollower copy(boolean isLast) throws IOException {
+        BackupFollower present = follower;
+        BackupFollower current = present == null ? begin() : present;
+        try {
+            if (mustResume) {
+                current.resume();
+                mustResume = false;
+            }
+            current.round(
+                    isLast,
+                    (_, _) -> {
+                        if (isAbandoned || (stopping.isDone() && current.isTailing())) {
+                            throw new CancellationException();
+                        }
+                    });
+        } finally {
+            for (String warning; (warning = current.warnings().poll()) != null; ) {
+                log(Level.WARNING, warning);
+            }
+        }
+        if (current.lacksObjects()) {
+            throw new LogKVException.Io(
+                    "the newest backup lacks objects, which are being uploaded again", null);
+        }
+        return current;
     }
 
     private BackupFollower begin() throws IOException {
         Repository repository = places.openLocked();
         try {
-            RepositoryListing contents = repository.contents();
-            if (places.leader() != null) {
-                // Otherwise frequent elections would hide that no leader finishes its upload.
-                startMillis =
-                        contents.backups().isEmpty()
-                                ? 0
-                                : contents.backups().getLast().knownMillis();
+            List<StoredBackup> backups = repository.contents().backups();
+            ShardRole role = places.role();
+            if (role != null) {
+                // Otherwise frequent takeovers would hide that no replica finishes its upload.
+                startMillis = backups.isEmpty() ? 0 : backups.getLast().knownMillis();
             }
-            Head.Claim claim;
-            try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
-                if (isFenced && !mayReturn(repository, state)) {
-                    throw new LogKVException.Locked(
-                            "another writer has taken over, so this one is fenced off", null);
-                }
-                new Admission(places, store, state, contents).checkSuccessor();
-                ShardLeader leader = places.leader();
-                claim =
-                        leader == null
-                                ? Succession.continuous(places, state, repository)
-                                : leader.claim(repository, state, isFenced);
+            standby.check(repository, isFenced, clock.millis());
+            Head.Claim claim =
+                    Takeover.prepare(
+                            places,
+                            store,
+                            repository,
+                            true,
+                            role == null || !isFenced,
+                            clock.millis());
+            Inheritance inherited = role != null && backups.isEmpty() ? Inheritance.of(role) : null;
+            if (inherited != null) {
+                repository.inherit(inherited);
             }
             if (isAbandoned) {
                 throw new CancellationException();
@@ -205,77 +234,29 @@ public final class BackgroundBackup implements ContinuousBackup {
                             clock,
                             store,
                             repository,
-                            claim,
-                            policy.logBytesMax());
+                            found ->
+                                    claim.apply(found)
+                                            .inGeneration(
+                                                    inherited == null ? 0 : inherited.generation()),
+                            new BackupFollower.Schedule(
+                                    policy.every(),
+                                    KEEP_MIN,
+                                    policy.retention(),
+                                    policy.logBytesMax(),
+                                    policy.interval().toMillis()));
+            if (isReplica()) {
+                begun.fork();
+                log(
+                        Level.INFO,
+                        "this node backs up to %s from now on, and uploads the files that are not there"
+                                .formatted(places.site().text()));
+            }
             follower = begun;
             mustResume = true;
-            backedUpSequence = -1;
-            dueMillis = scheduler.millis();
             return begun;
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
             throw failure;
-        }
-    }
-
-    private boolean mayReturn(Repository repository, StoredState state) throws IOException {
-        if (!repository.hasHeads()) {
-            return true;
-        }
-        Head head = repository.head();
-        if (repository.headNumber() != foreignHead) {
-            foreignHead = repository.headNumber();
-            foreignHeadMillis = scheduler.millis();
-        }
-        boolean isFree =
-                head.isReleased()
-                        || repository.objects().isLocal()
-                        || scheduler.millis() - foreignHeadMillis >= SILENCE_MILLIS;
-        ShardLeader leader = places.leader();
-        if (leader != null) {
-            return isFree || !leader.owns(head); // between clusters, the claim decides
-        }
-        return isFree
-                && head.leaders().isEmpty()
-                && (head.owner() == null || Head.Owner.of(state).equals(head.owner()));
-    }
-
-    private boolean hasLongLog(StoredBackup latest) {
-        long logBytes = logBytes(latest);
-        return logBytes - backedUpLogBytes
-                > Math.clamp(latest.bytes() - logBytes, LOG_BYTES_MIN, LOG_BYTES_MAX);
-    }
-
-    private static long logBytes(StoredBackup backup) {
-        return backup.log().stream().mapToLong(part -> part.file().bytes()).sum();
-    }
-
-    /** If this fails, as on a corrupt table, the log is still copied until the next attempt. */
-    private void backUp(BackupFollower current, boolean isDue) throws IOException {
-        ProgressListener listener =
-                (_, _) -> {
-                    if (isAbandoned || (stopping.isDone() && current.isTailing())) {
-                        throw new CancellationException();
-                    }
-                };
-        long nextMillis = isDue ? scheduler.millis() + policy.every().toMillis() : dueMillis;
-        isBackupOwed = true;
-        try {
-            if (!current.isTailing() || current.latest().sequence() != backedUpSequence) {
-                current.backUp(false, isDue, listener);
-                backedUpSequence = current.latest().sequence();
-                backedUpLogBytes = logBytes(current.latest());
-            }
-            current.prune(KEEP_MIN, clock.millis() - policy.retention().toMillis(), listener);
-            isBackupOwed = false;
-        } finally {
-            current.warnings.forEach(warning -> log(Level.WARNING, warning));
-            current.warnings.clear();
-            dueMillis =
-                    isBackupOwed
-                            ? scheduler.millis()
-                                    + Math.min(RETRY_MILLIS_MAX, policy.every().toMillis())
-                            : nextMillis;
         }
     }
 
@@ -293,7 +274,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                         .formatted(places.site().text(), isExpected ? cause.getMessage() : cause);
         // A former leader expects its successor to take over.
         boolean isHandover =
-                places.leader() != null
+                places.role() != null
                         && stopping.isDone()
                         && cause instanceof LogKVException.Locked;
         if (!text.equals(problem) && !isHandover) {
@@ -335,7 +316,9 @@ public final class BackgroundBackup implements ContinuousBackup {
                 reach == null ? 0 : reach.backup().sequence(),
                 earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
                 failures.get(),
-                Optional.ofNullable(problem));
+                Optional.ofNullable(problem),
+                current == null ? Optional.empty() : current.warning(),
+                isStandingBy);
     }
 
     @Override

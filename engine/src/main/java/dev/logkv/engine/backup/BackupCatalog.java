@@ -1,45 +1,292 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.FullDevice;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records which backups a repository has. Each change is atomic for a backup, and durable when it
- * returns. Engine threads only; not thread-safe.
+ * Records which backups a repository has. The metadata of each backup is a chunk, and the {@link
+ * Head} lists these, so a missing one is noticed. The growing log of the newest backup is described
+ * in the head itself, which keeps a commit small. Each change is atomic, and durable when it
+ * returns.
+ *
+ * <p>A repository without a usable head is read through a {@link HeadlessBackups} that stands in
+ * for it, and which the next writer commits. Engine threads only; not thread-safe.
  */
-interface BackupCatalog {
+final class BackupCatalog {
+    private final ObjectStore store;
+    private final HeadChain chain;
+
+    /** The decoded chunks by name, so that each is downloaded once. */
+    private final Map<String, StoredBackup> decoded = new HashMap<>();
+
+    /** Null if the last {@link #load} has found a head. */
+    private @Nullable HeadlessBackups headless;
+
+    private boolean isWriter;
+
+    BackupCatalog(ObjectStore store) {
+        this.store = store;
+        this.chain = new HeadChain(store);
+    }
 
     /**
-     * Returns the current backups. For a writer, this also settles a change that has failed.
+     * Reads the newest head, or makes up one. Not for a writer.
+     *
+     * @throws IllegalArgumentException if the key is wrong
+     */
+    Head load() throws IOException {
+        for (int attempt = 0; attempt < HeadChain.ATTEMPTS_MAX; attempt++) {
+            LogKVException.Corruption corruption = null;
+            try {
+                if (chain.load()) {
+                    headless = null;
+                    return chain.head();
+                }
+            } catch (LogKVException.Corruption e) {
+                corruption = e;
+            }
+            HeadlessBackups found = HeadlessBackups.find(store, corruption);
+            // A listing need not be atomic, so a head counts as lost only at the third attempt.
+            if (found != null && (found.loss() == null || corruption != null || attempt >= 2)) {
+                headless = found;
+                return found.head();
+            }
+        }
+        throw new IOException("its head changes faster than it can be read");
+    }
+
+    /** Returns why the last {@link #load} has had to rebuild the head, or null if it has not. */
+    LogKVException.@Nullable Corruption loss() {
+        return headless == null ? null : headless.loss();
+    }
+
+    private Head head() {
+        return headless == null ? chain.head() : headless.head();
+    }
+
+    /** Returns the number of the head that was last read or committed; 0 for none. */
+    long headNumber() {
+        return chain.number();
+    }
+
+    /**
+     * Returns the current backups. A lost head counts as a corrupt newest one. For a writer, this
+     * also settles a change that has failed.
      *
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one
      */
-    RepositoryListing read() throws IOException;
+    RepositoryListing read() throws IOException {
+        if (isWriter) {
+            chain.confirm();
+            return listing();
+        }
+        load();
+        while (true) {
+            SortedMap<Long, Chunk> listed = head().backups();
+            RepositoryListing listing = listing();
+            // The missing backups may have been pruned meanwhile.
+            if (listing.damaged().isEmpty() || load().backups().equals(listed)) {
+                return listing;
+            }
+        }
+    }
+
+    private RepositoryListing listing() throws IOException {
+        Set<String> names = objects();
+        decoded.keySet().retainAll(names);
+        var listing = new RepositoryListing.Builder();
+        try (Transfers transfers = store.transfers(Progress.none())) {
+            for (String name : names) {
+                StoredBackup known = decoded.get(name);
+                if (known != null) {
+                    listing.add(known);
+                } else {
+                    transfers.submit(() -> fetch(name, listing), Runnable::run);
+                }
+            }
+            transfers.finish();
+        }
+        StoredBackup grown = grown(head());
+        if (grown != null) {
+            listing.add(grown);
+        }
+        LogKVException.Corruption loss = loss();
+        if (loss != null) {
+            listing.addDamaged(listing.build().nextNumber(), loss);
+        }
+        return listing.build();
+    }
+
+    /** Reads a chunk on any thread, and returns the action that records the outcome. */
+    private Runnable fetch(String name, RepositoryListing.Builder listing) throws IOException {
+        long number = RepositoryFiles.storeNumber(name);
+        try {
+            byte[] bytes = headless == null ? store.read(name) : headless.read(name);
+            StoredBackup backup = BackupFormat.read(bytes, number);
+            return () -> decoded.put(name, listing.add(backup));
+        } catch (LogKVException.Corruption problem) {
+            return () -> listing.addDamaged(number, problem);
+        }
+    }
+
+    /** Returns the newest backup if it is readable and has outgrown its chunk. */
+    private @Nullable StoredBackup grown(Head head) {
+        StoredBackup base =
+                head.growth().length == 0 ? null : decoded.get(name(head.backups().lastEntry()));
+        return base == null ? null : BackupFormat.withGrowth(base, head.growth());
+    }
 
     /** Makes the caller the only writer. It must {@link #read} afterwards. */
-    void claim(Head.Claim claim) throws IOException;
+    void claim(Head.Claim claim) throws IOException {
+        for (int attempt = 0; !isWriter; attempt++) {
+            if (attempt == HeadChain.ATTEMPTS_MAX) {
+                throw new IOException("its head changes faster than it can be taken over");
+            }
+            Head found = load();
+            Head next = claim.apply(found).claimed();
+            HeadlessBackups former = headless;
+            if (former != null) {
+                former.prepareHead();
+                isWriter = chain.claim(next, former.loss() != null);
+            } else {
+                // A directory's lock excludes other writers, and its disk may be too full for a
+                // commit.
+                isWriter =
+                        (store.isLocal()
+                                        && Objects.equals(next.owner(), found.owner())
+                                        && next.leaders().equals(found.leaders()))
+                                || chain.claim(next, false);
+            }
+            if (isWriter && former != null) {
+                headless = null;
+                former.finish();
+            }
+        }
+    }
 
     /** Adds a backup, or replaces the log, time and feeds of the one with its number. */
-    void put(StoredBackup backup) throws IOException;
+    void put(StoredBackup backup) throws IOException {
+        Head head = chain.head();
+        long newest = head.backups().isEmpty() ? 0 : head.backups().lastKey();
+        if (backup.number() == newest) {
+            chain.commit(head.with(head.backups(), BackupFormat.growthBytes(backup)));
+            return;
+        }
+        SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
+        StoredBackup grown = grown(head);
+        if (grown != null) {
+            backups.put(newest, upload(grown));
+        }
+        backups.put(backup.number(), upload(backup));
+        chain.commit(head.with(backups, new byte[0]));
+    }
 
-    void remove(List<Long> numbers) throws IOException;
+    /** Writes the metadata again that the last listing of the objects lacks. */
+    void repair() throws IOException {
+        Head head = chain.head();
+        SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
+        for (Map.Entry<Long, Chunk> entry : head.backups().entrySet()) {
+            StoredBackup known = decoded.get(name(entry));
+            if (known != null && !store.isListed(name(entry))) {
+                backups.put(entry.getKey(), upload(known));
+                store.warnings.add(
+                        "%s was missing or archived in %s, and is replaced"
+                                .formatted(name(entry), store.storage().location()));
+            }
+        }
+        if (!backups.equals(head.backups())) {
+            chain.commit(head.with(backups, head.growth()));
+        }
+    }
+
+    private Chunk upload(StoredBackup backup) throws IOException {
+        byte[] bytes = BackupFormat.toBytes(backup);
+        var chunk = new Chunk(0, bytes.length, store.digest(bytes), generation());
+        store.ensure(chunk.name(backup.name()), bytes);
+        decoded.put(chunk.name(backup.name()), backup);
+        return chunk;
+    }
+
+    void remove(List<Long> numbers) throws IOException {
+        Head head = chain.head();
+        SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
+        assert !numbers.contains(backups.lastKey()) : "the growth belongs to the newest backup";
+        backups.keySet().removeAll(numbers);
+        try {
+            chain.commit(head.with(backups, head.growth()));
+        } catch (IOException e) {
+            if (!store.isLocal() || !FullDevice.isReasonOf(e)) {
+                throw e;
+            }
+            // This makes room for the head. After a crash, these backups count as corrupt.
+            store.storage()
+                    .delete(
+                            head.backups().entrySet().stream()
+                                    .filter(backup -> numbers.contains(backup.getKey()))
+                                    .map(BackupCatalog::name)
+                                    .toList());
+            chain.confirm();
+        }
+    }
+
+    /** Commits the same head again, which shows that the writer is alive. */
+    void beat() throws IOException {
+        chain.commit(chain.head());
+    }
 
     /**
      * Returns the generation of new chunks. A writer may refer only to these, and to the chunks of
      * the current backups.
      */
-    long generation();
+    long generation() {
+        return head().generation();
+    }
 
     /**
      * Ensures that no other writer will ever refer to the existing chunks that are unreferenced
      * now.
      */
-    void endGeneration() throws IOException;
+    void endGeneration() throws IOException {
+        chain.commit(chain.head().inGeneration(generation() + 1));
+        chain.confirm();
+    }
+
+    /** See {@link HeadChain#losses}. */
+    int headLosses() {
+        return chain.losses();
+    }
+
+    /** See {@link HeadChain#forgetBefore}. */
+    void forgetHeadsBefore(long number) {
+        chain.forgetBefore(number);
+    }
 
     /** Returns the chunks that the catalog itself needs. */
-    Set<String> objects();
+    Set<String> objects() {
+        return head().backups().entrySet().stream()
+                .map(BackupCatalog::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
 
-    /** Records that the writer has finished. */
-    void release() throws IOException;
+    static String name(Map.Entry<Long, Chunk> backup) {
+        return backup.getValue().name(RepositoryFiles.backupName(backup.getKey()));
+    }
+
+    /** Records that the writer has finished. Unlocking a directory does that by itself. */
+    void release() throws IOException {
+        if (isWriter && chain.isSettled() && !store.isLocal()) {
+            chain.commit(chain.head().released());
+        }
+    }
 }

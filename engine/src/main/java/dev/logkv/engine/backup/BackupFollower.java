@@ -10,26 +10,50 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a continuous backup: making a new backup, and extending the latest one with the
- * store's log. The log is also copied while a new backup is being made. The caller decides when
- * each step is due. Engine threads only; not thread-safe.
+ * The rounds of a continuous backup. Each extends the latest backup with the store's log, and makes
+ * a new backup and prunes if that is due. The log is also copied meanwhile. Engine threads only;
+ * not thread-safe.
  */
 final class BackupFollower implements AutoCloseable {
 
-    /** The interval at which the log is copied, in milliseconds. */
-    static final long COPY_MILLIS = 1_000;
+    /**
+     * What the rounds do.
+     *
+     * @param keep the number of backups that are kept at any age
+     * @param retention the age up to which all are kept. If null, only their number counts, and an
+     *     idle store gets backups too
+     * @param heldBytes the limit of the hold on the store's log
+     * @param copyMillis the interval at which the log is copied
+     */
+    record Schedule(
+            Duration every,
+            int keep,
+            @Nullable Duration retention,
+            long heldBytes,
+            long copyMillis) {}
+
+    /**
+     * A longer log than this and than the tables causes a new backup, since a restored store must
+     * replay it.
+     */
+    private static final long LOG_BYTES_MIN = 256 << 20;
+
+    /** A longer log always does, since its memtables must fit into memory. */
+    private static final long LOG_BYTES_MAX = 1 << 30;
+
+    /** The longest time until a backup that has failed is due again. */
+    private static final long RETRY_MILLIS_MAX = 60_000;
 
     /** A {@link ChunkList}'s entry, and three of {@link ObjectSizes} during a sweep. */
     private static final long HEAP_BYTES_PER_CHUNK = 100;
-
-    /** Warnings from new backups; the caller logs and clears them between rounds. */
-    final List<String> warnings = new ArrayList<>();
 
     /**
      * How far the repository reaches.
@@ -43,7 +67,7 @@ final class BackupFollower implements AutoCloseable {
     private final Path store;
     private final Repository repository;
     private final LogHold hold;
-    private final long heldBytes;
+    private final Schedule schedule;
 
     /** Null if the latest backup cannot be extended. */
     private @Nullable LogTail tail;
@@ -63,6 +87,19 @@ final class BackupFollower implements AutoCloseable {
     /** When the log was last copied. */
     private long copiedMillis;
 
+    /** When the head was last committed only to show that this writer is alive. */
+    private long beatMillis;
+
+    private long dueMillis = Long.MIN_VALUE;
+    private boolean isBackupOwed;
+    private long backedUpSequence = -1;
+    private long backedUpLogBytes;
+    private boolean lacksObjects;
+    private boolean mustFork;
+    private long lapses;
+    private int auditedLosses;
+    private volatile @Nullable String olderLoss;
+
     /**
      * Claims a repository that has admitted the store, and places a hold on the store's log.
      *
@@ -74,16 +111,118 @@ final class BackupFollower implements AutoCloseable {
             Path store,
             Repository repository,
             Head.Claim claim,
-            long heldBytes)
+            Schedule schedule)
             throws IOException {
         this.places = places;
         this.clock = clock;
         this.store = store;
         this.repository = repository;
         this.hold = places.hold(store);
-        this.heldBytes = heldBytes;
-        hold.begin(heldBytes, clock.millis());
+        this.schedule = schedule;
+        hold.begin(schedule.heldBytes, clock.millis());
         repository.claim(claim);
+        beatMillis = clock.millis();
+    }
+
+    /**
+     * Runs one round. If a new backup fails, as on a corrupt table, later rounds still copy the log
+     * until it is due again.
+     *
+     * @param isLast see {@link LogTail#copy}; no backup is then made unless the log has a gap
+     * @param listener receives the progress of a new backup
+     */
+    void round(boolean isLast, ProgressListener listener) throws IOException {
+        long now = clock.millis();
+        dueMillis =
+                Math.min(
+                        dueMillis,
+                        now + schedule.every.toMillis()); // the clock may have been set back
+        boolean isDue = now >= dueMillis;
+        boolean isExtended = extend(isLast);
+        // What has deleted the head may have deleted more.
+        boolean mustAudit = repository.headLosses() != auditedLosses;
+        if (isExtended && !mustAudit && (isLast || !(isDue || (!isBackupOwed && hasLongLog())))) {
+            return;
+        }
+        isBackupOwed = true;
+        try {
+            if (schedule.retention == null
+                    || tail == null
+                    || latest().sequence() != backedUpSequence) {
+                backUp(isDue, listener);
+                backedUpSequence = latest().sequence();
+                backedUpLogBytes = logBytes(latest());
+            }
+            prune(listener);
+            isBackupOwed = false;
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        } finally {
+            if (isBackupOwed) {
+                dueMillis = clock.millis() + Math.min(RETRY_MILLIS_MAX, schedule.every.toMillis());
+            } else if (isDue) {
+                dueMillis = now + schedule.every.toMillis();
+            }
+        }
+    }
+
+    private boolean hasLongLog() {
+        long logBytes = logBytes(latest());
+        return logBytes - backedUpLogBytes
+                > Math.clamp(latest().bytes() - logBytes, LOG_BYTES_MIN, LOG_BYTES_MAX);
+    }
+
+    private static long logBytes(StoredBackup backup) {
+        return backup.log().stream().mapToLong(part -> part.file().bytes()).sum();
+    }
+
+    /** Returns whether the last new backup has failed. */
+    boolean isBackupOwed() {
+        return isBackupOwed;
+    }
+
+    /** Returns whether the newest backup lacks objects, which the next round uploads. */
+    boolean lacksObjects() {
+        return lacksObjects;
+    }
+
+    /**
+     * Returns what is wrong although the newest state can be restored. Any thread may call this.
+     */
+    Optional<String> warning() {
+        return Optional.ofNullable(olderLoss)
+                .or(() -> Optional.ofNullable(repository.objects().deletionProblem()));
+    }
+
+    /** Returns the messages that the caller logs and removes between rounds. */
+    Queue<String> warnings() {
+        return repository.objects().warnings;
+    }
+
+    /**
+     * Makes the next {@link #resume} start a timeline. A replica that has been behind has applied
+     * writes long after they were made, so the times in between must not be restored from its log.
+     */
+    void fork() {
+        mustFork = true;
+        lapses = Objects.requireNonNull(places.role()).replica().lapses();
+    }
+
+    /** Returns whether the store is a replica that is behind, or has been since the last fork. */
+    boolean hasLapsed() {
+        ShardRole role = places.role();
+        return role != null && (role.isBehind() || role.replica().lapses() != lapses);
+    }
+
+    /** Returns whether the repository is a directory, which this follower has locked. */
+    boolean isLocal() {
+        return repository.objects().isLocal();
+    }
+
+    /** Returns the time up to which the store has all writes. */
+    private long currentMillis() {
+        ShardRole role = places.role();
+        return clock.millis() - (role == null ? 0 : role.replica().staleness().toMillis());
     }
 
     /** Returns null before the first commit. Any thread may call this. */
@@ -111,6 +250,10 @@ final class BackupFollower implements AutoCloseable {
         RepositoryListing contents = repository.reload();
         Admission.Admitted admitted = Admission.of(places, store, contents, clock.millis());
         StoredBackup previous = admitted.previous();
+        Lineage lineage =
+                mustFork
+                        ? admitted.lineage().forked(contents, currentMillis())
+                        : admitted.lineage();
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
@@ -123,10 +266,9 @@ final class BackupFollower implements AutoCloseable {
                                 places.fileSystem(),
                                 store,
                                 repository,
-                                reach != null
+                                reach != null && !mustFork
                                         ? previous
-                                        : previous.asExtra(
-                                                contents.nextNumber(), admitted.lineage()));
+                                        : previous.asExtra(contents.nextNumber(), lineage));
             } catch (LogKVException.Corruption unreadable) {
                 // A new backup will show whether this is more than a gap.
             }
@@ -140,15 +282,18 @@ final class BackupFollower implements AutoCloseable {
      * @return false if that takes a new backup
      */
     boolean extend(boolean isLast) throws IOException {
-        if (places.leader() == null && repository.objects().isLocal()) {
-            Succession.checkNoCluster(places); // a cluster cannot claim a locked directory
+        if (places.role() == null && repository.objects().isLocal()) {
+            Takeover.checkNoCluster(places);
         }
         LogTail present = tail;
         if (present == null) {
             return false;
         }
+        if (hasLapsed()) {
+            throw new CancellationException(); // the caller forks first
+        }
         long before = present.newBytes();
-        long began = clock.millis();
+        long began = currentMillis();
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
@@ -166,14 +311,8 @@ final class BackupFollower implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Makes a new backup.
-     *
-     * @param isExtra see {@link StoredBackup#isExtra}
-     * @param isThorough whether to read the files of the last backup again, if the repository is a
-     *     directory
-     */
-    void backUp(boolean isExtra, boolean isThorough, ProgressListener listener) throws IOException {
+    /** Makes a new backup. One that is due reads the files of the last again, in a directory. */
+    private void backUp(boolean isDue, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         copiedMillis = clock.millis();
         if (reach != null) {
@@ -185,21 +324,22 @@ final class BackupFollower implements AutoCloseable {
         if (hold.bytes() == 0) {
             // The store was replaced by a copy, or by an unrelated store that must not be modified.
             Admission.of(places, store, repository.contents(), clock.millis());
-            hold.begin(heldBytes, clock.millis());
+            hold.begin(schedule.heldBytes, clock.millis());
         }
-        boolean rereads = isThorough && repository.objects().isLocal();
+        boolean rereads = isDue && repository.objects().isLocal();
         BackupWriter.Written written =
                 BackupWriter.backUp(
                         places,
                         store,
                         repository,
-                        clock.millis(),
-                        isExtra,
+                        currentMillis(),
+                        !isDue,
+                        mustFork,
                         () -> isSameStore() && !rereads ? compared : List.of(),
                         copying(listener));
         closeTail();
         compared = written.backup().files();
-        warnings.addAll(written.warnings());
+        warnings().addAll(written.warnings());
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
@@ -210,23 +350,29 @@ final class BackupFollower implements AutoCloseable {
      * Prunes like {@link Sweep#prune}, and then tails the log from the latest backup. It must
      * follow each new backup.
      */
-    void prune(int keep, long sinceMillis, ProgressListener listener) throws IOException {
+    private void prune(ProgressListener listener) throws IOException {
         closeTail();
-        Sweep.Deletion deletion = Sweep.prune(repository, keep, sinceMillis);
+        long sinceMillis =
+                schedule.retention == null
+                        ? Long.MAX_VALUE
+                        : clock.millis() - schedule.retention.toMillis();
+        Sweep.Deletion deletion = Sweep.prune(repository, schedule.keep, sinceMillis);
         long chunks = repository.chunks();
         if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
-            warnings.add(
-                    "the %s objects in %s take half of the heap; shorten the retention, or enlarge the heap"
-                            .formatted(chunks, places.site().text()));
+            warnings()
+                    .add(
+                            "the %s objects in %s take half of the heap; shorten the retention, or enlarge the heap"
+                                    .formatted(chunks, places.site().text()));
         }
         if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
             var damaged = repository.contents().damaged();
-            warnings.add(
-                    "%s backups in %s cannot be read, and no space is reclaimed until they expire: %s"
-                            .formatted(
-                                    damaged.size(),
-                                    places.site().text(),
-                                    damaged.lastEntry().getValue().getMessage()));
+            warnings()
+                    .add(
+                            "%s backups in %s cannot be read, and no space is reclaimed until they expire: %s"
+                                    .formatted(
+                                            damaged.size(),
+                                            places.site().text(),
+                                            damaged.lastEntry().getValue().getMessage()));
         }
         // Pruning may have removed the parts that connected it to deleted backups.
         tail =
@@ -236,11 +382,34 @@ final class BackupFollower implements AutoCloseable {
                         repository,
                         repository.contents().backups().getLast());
         deletion.finish(new Progress(copying(listener), 0));
-        if (repository.isSlowToList()
-                && !repository.objects().hasAll(repository.contents().backups().getLast())) {
-            warnings.add(
-                    "objects are missing in " + places.site().text() + ", and are uploaded again");
+        audit();
+    }
+
+    /** Compares the backups with the sweep's listing of the objects. */
+    private void audit() throws IOException {
+        if (repository.objects().isLocal()) {
+            repository.objects().refresh(Progress.none());
+        }
+        auditedLosses = repository.headLosses();
+        long missing = repository.countMissing();
+        lacksObjects = !repository.objects().hasAll(repository.contents().backups().getLast());
+        if (lacksObjects) {
+            warnings()
+                    .add(
+                            "objects are missing or archived in "
+                                    + places.site().text()
+                                    + ", and are uploaded again");
             closeTail(); // so that the next round makes a backup
+        } else {
+            String loss =
+                    missing == 0
+                            ? null
+                            : "%s objects that only earlier points in time need are missing or archived in %s; 'logkv backups --verify' names them"
+                                    .formatted(missing, places.site().text());
+            if (loss != null && !loss.equals(olderLoss)) {
+                warnings().add(loss);
+            }
+            olderLoss = loss;
         }
     }
 
@@ -251,9 +420,13 @@ final class BackupFollower implements AutoCloseable {
     private ProgressListener copying(ProgressListener listener) {
         return (done, total) -> {
             listener.progress(done, total);
-            if (Math.abs(clock.millis() - copiedMillis) >= COPY_MILLIS) {
+            if (Math.abs(clock.millis() - copiedMillis) >= schedule.copyMillis) {
                 try {
-                    extend(false);
+                    if (!extend(false)
+                            && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
+                        beatMillis = clock.millis();
+                        repository.beat();
+                    }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -263,6 +436,7 @@ final class BackupFollower implements AutoCloseable {
 
     private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
         reach = new Reach(made, completeMillis);
+        mustFork = false;
         if (made.end().segment() != heldSegment) {
             hold.release(made, clock.millis());
             heldSegment = made.end().segment();

@@ -7,8 +7,10 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.admin.CallerProgress;
+import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import java.io.IOException;
@@ -18,10 +20,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Backs the public {@link Backup} class: the operations on one backup repository. File I/O runs on
@@ -38,8 +45,8 @@ public final class BackupRepository {
     /** Starts the problem of an object that may be intact. */
     public static final String MISSING_KEY = "a key is missing: ";
 
-    /** The pause between two polls of a followed store, in nanoseconds. */
-    private static final long ROUND_NANOS = 1_000_000_000;
+    /** The pause between two polls of a followed store, in milliseconds. */
+    private static final long ROUND_MILLIS = 1_000;
 
     private static final String FOLLOW = "follow a store in";
     private static final String LIST = "list the backups in";
@@ -48,6 +55,11 @@ public final class BackupRepository {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final RepositoryPaths places;
+
+    /** Whether the object store has answered a read of this handle, or of a related one. */
+    private final AtomicBoolean hasAnswered;
+
+    private final Restorer.@Nullable LossLimit lossLimit;
 
     /**
      * Creates a handle on a repository.
@@ -98,7 +110,18 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             RepositoryPaths places) {
+        this(scheduler, clock, random, places, new AtomicBoolean(), null);
+    }
 
+    private BackupRepository(
+            Scheduler scheduler,
+            InstantSource clock,
+            RandomGenerator random,
+            RepositoryPaths places,
+            AtomicBoolean hasAnswered,
+            Restorer.@Nullable LossLimit lossLimit) {
+        this.hasAnswered = hasAnswered;
+        this.lossLimit = lossLimit;
         this.scheduler = scheduler;
         this.clock = clock;
         this.random = random;
@@ -142,16 +165,38 @@ public final class BackupRepository {
 
     /** Returns the repository of a shard, for {@link Backup#startAsLeader}. */
     public BackupRepository asLeader(ContinuousBackup.Leader leader) {
-        return with(places.shard(leader.shard()).ledBy(new ShardLeader(places, leader)));
+        return asReplica(new ShardRole.Leading(leader));
+    }
+
+    /** Returns the repository of a shard, for {@link Backup#startAsReplica}. */
+    public BackupRepository asReplica(ContinuousBackup.Replica replica) {
+        return with(
+                places.shard(replica.identity().shard()).inRole(new ShardRole(places, replica)));
+    }
+
+    /** See {@link Backup#asOnlyWriter}. */
+    public BackupRepository asOnlyWriter() {
+        return with(places.through(ForwardingStorage::withoutConditions));
+    }
+
+    /** See {@link Backup#allowingLoss}. */
+    public BackupRepository allowingLoss(Duration most, Consumer<String> warnings) {
+        return new BackupRepository(
+                scheduler,
+                clock,
+                random,
+                places,
+                hasAnswered,
+                new Restorer.LossLimit(most, warnings));
     }
 
     /** See {@link Backup#leader}. */
     public Optional<ContinuousBackup.Leader> leader() {
-        return call(LIST, ProgressListener.NONE, _ -> places.lastLeader());
+        return read(LIST, ProgressListener.NONE, (from, _) -> from.lastLeader());
     }
 
     private BackupRepository with(RepositoryPaths others) {
-        return new BackupRepository(scheduler, clock, random, others);
+        return new BackupRepository(scheduler, clock, random, others, hasAnswered, lossLimit);
     }
 
     /** See {@link Backup#location}. */
@@ -161,7 +206,10 @@ public final class BackupRepository {
 
     /** See {@link Backup#shards}. */
     public List<Integer> shards() {
-        return call(LIST, ProgressListener.NONE, _ -> places.site().shardNames(places.fileSystem()))
+        return read(
+                        LIST,
+                        ProgressListener.NONE,
+                        (from, _) -> from.site().shardNames(places.fileSystem()))
                 .stream()
                 .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
                 .map(Integer::valueOf)
@@ -171,11 +219,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#isEmpty}. */
     public boolean isEmpty() {
-        return call(
+        return read(
                 LIST,
                 ProgressListener.NONE,
-                _ -> {
-                    try (Repository repository = places.openIfPresent(false)) {
+                (from, _) -> {
+                    try (Repository repository = from.openIfPresent(false)) {
                         return repository == null || repository.contents().isEmpty();
                     }
                 });
@@ -250,32 +298,54 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        FollowSchedule following =
-                call(
-                        FOLLOW,
-                        ProgressListener.NONE,
-                        _ -> new FollowSchedule(places, clock, store, every, keep));
+        BackupFollower follower =
+                call(FOLLOW, ProgressListener.NONE, _ -> follower(store, every, keep));
         try {
             while (true) {
-                Backup.Created made = call(FOLLOW, listener, following::round);
-                log(following.follower.warnings);
+                Backup.Created made =
+                        call(
+                                FOLLOW,
+                                listener,
+                                told -> {
+                                    follower.round(false, told);
+                                    return follower.created();
+                                });
+                log(follower.warnings());
                 if (!shouldContinue.test(made)) {
                     if (places.site() instanceof RepositorySite.Remote) {
                         // It has not been told of the latest idle time.
-                        call(FOLLOW, listener, _ -> following.follower.extend(true));
+                        call(FOLLOW, listener, _ -> follower.extend(true));
                     }
                     return;
                 }
-                scheduler.pause(ROUND_NANOS);
+                scheduler.pause(TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS));
             }
         } finally {
             call(
                     FOLLOW,
                     ProgressListener.NONE,
                     _ -> {
-                        following.follower.close();
+                        follower.close();
                         return store;
                     });
+        }
+    }
+
+    private BackupFollower follower(Path store, Duration every, int keep) throws IOException {
+        places.checkSource(store);
+        Repository repository = places.openLocked();
+        try {
+            long heldBytes = Math.max(places.hold(store).bytes(), Hold.BYTES_MAX);
+            return new BackupFollower(
+                    places,
+                    clock,
+                    store,
+                    repository,
+                    Takeover.prepare(places, store, repository, false, true, clock.millis()),
+                    new BackupFollower.Schedule(every, keep, null, heldBytes, ROUND_MILLIS));
+        } catch (Throwable failure) {
+            Cleanup.after(failure, repository::close);
+            throw failure;
         }
     }
 
@@ -284,11 +354,8 @@ public final class BackupRepository {
         long began = System.nanoTime();
         places.checkSource(store);
         try (Repository repository = places.openLocked()) { // first, so no backup can be newer
-            if (!repository.objects().isLocal()) {
-                // A store that is refused must not fence off the right one.
-                Admission.of(places, store, repository.contents(), clock.millis());
-            }
-            repository.claim(Succession.manual(places, store, repository, clock.millis()));
+            repository.claim(
+                    Takeover.prepare(places, store, repository, false, true, clock.millis()));
             if (repository.isSlowToList()) {
                 // A single backup has no later one that would replace missing objects.
                 repository.objects().refresh(Progress.none());
@@ -307,10 +374,11 @@ public final class BackupRepository {
         long madeMillis = clock.millis();
         BackupWriter.Written written =
                 BackupWriter.backUp(
-                        places, store, repository, madeMillis, false, List::of, listener);
+                        places, store, repository, madeMillis, false, false, List::of, listener);
         StoredBackup made = written.backup();
         warnings.addAll(written.warnings());
         Sweep.unneeded(repository);
+        warnings.addAll(repository.objects().warnings);
         release(places.hold(store), made, madeMillis);
         return new Backup.Created(
                 made.number(),
@@ -331,11 +399,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
-        return call(
+        return read(
                 LIST,
                 ProgressListener.NONE,
-                _ -> {
-                    try (Repository repository = places.open()) {
+                (from, _) -> {
+                    try (Repository repository = from.open()) {
                         return Reports.listing(repository.contents());
                     }
                 });
@@ -343,11 +411,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#verify}. */
     public Backup.Verified verify(ProgressListener listener) {
-        return call(
+        return read(
                 "verify the backups in",
                 listener,
-                told -> {
-                    try (Repository repository = places.open()) {
+                (from, told) -> {
+                    try (Repository repository = from.open()) {
                         Backup.Verified verified = RepositoryCheck.run(repository, told);
                         if (!verified.isSound() || !verified.sound().isEmpty()) {
                             return verified;
@@ -355,7 +423,7 @@ public final class BackupRepository {
                     }
                     // Every backup that was read has since been pruned. Only this second pass
                     // blocks pruning; otherwise regular verification could block it forever.
-                    try (Repository repository = places.openShared()) {
+                    try (Repository repository = from.openShared()) {
                         return RepositoryCheck.run(repository, told);
                     }
                 });
@@ -370,9 +438,17 @@ public final class BackupRepository {
                 _ -> {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
+                        repository.intactHead(); // only a store's backup can show what is still
+                        // needed
                         repository.claim(found -> found);
-                        return Sweep.prune(repository, keep, Long.MAX_VALUE)
-                                .finish(Progress.none());
+                        Backup.Pruned pruned =
+                                Sweep.prune(repository, keep, Long.MAX_VALUE)
+                                        .finish(Progress.none());
+                        String problem = repository.objects().deletionProblem();
+                        if (problem != null) {
+                            throw new IOException(problem);
+                        }
+                        return pruned;
                     }
                 });
     }
@@ -392,10 +468,44 @@ public final class BackupRepository {
     /** See {@link Backup#inLine}. */
     public Backup.Restored restore(
             Path target, RestorePoint point, int line, ProgressListener listener) {
-        return call(
-                "restore from",
-                listener,
-                told -> new Restorer(places, clock, random, target, told).restore(point, line));
+        List<String> losses = new ArrayList<>();
+        Restorer.LossLimit limit =
+                lossLimit == null ? null : new Restorer.LossLimit(lossLimit.most(), losses::add);
+        Backup.Restored restored =
+                read(
+                        "restore from",
+                        listener,
+                        (from, told) ->
+                                new Restorer(from, clock, random, target, limit, told)
+                                        .restore(point, line));
+        if (lossLimit != null) {
+            losses.forEach(lossLimit.warnings());
+        }
+        return restored;
+    }
+
+    private interface Reading<T> {
+        T run(RepositoryPaths from, ProgressListener listener) throws IOException;
+    }
+
+    /** Runs work that changes no backup, and that outlasts an outage of the object store. */
+    private <T> T read(String name, ProgressListener listener, Reading<T> work) {
+        var isAborted = new AtomicBoolean();
+        RepositoryPaths patient =
+                places.through(
+                        storage ->
+                                new PatientStorage(
+                                        storage, scheduler, hasAnswered, isAborted::get));
+        ProgressListener watched =
+                (done, total) -> {
+                    try {
+                        listener.progress(done, total);
+                    } catch (RuntimeException | Error e) {
+                        isAborted.set(true);
+                        throw e;
+                    }
+                };
+        return call(name, watched, told -> work.run(patient, told));
     }
 
     private interface Work<T> {
@@ -407,7 +517,11 @@ public final class BackupRepository {
         try {
             return progress.await(scheduler, "backup", () -> work.run(progress));
         } catch (IOException e) {
-            throw new LogKVException.Io("cannot " + name + " " + location() + ": " + e, e);
+            Object reason =
+                    e instanceof ObjectStore.Failure || e instanceof BackupStorage.Unavailable
+                            ? e.getMessage()
+                            : e;
+            throw new LogKVException.Io("cannot " + name + " " + location() + ": " + reason, e);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -416,7 +530,7 @@ public final class BackupRepository {
     }
 
     /** Logs and clears the warnings. Runs on the caller's thread, because a logger is user code. */
-    private static void log(List<String> warnings) {
+    private static void log(Collection<String> warnings) {
         warnings.forEach(
                 warning -> System.getLogger("dev.logkv").log(System.Logger.Level.WARNING, warning));
         warnings.clear();

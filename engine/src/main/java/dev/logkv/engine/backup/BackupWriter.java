@@ -78,6 +78,7 @@ final class BackupWriter {
      * one, unless the disk is full: the store or other programs may need the space.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
+     * @param forks whether to start a timeline even if the store continues one
      * @param unchanged called once the state is open; returns files that are known to equal those
      *     of the store
      * @param listener may extend the previous backup meanwhile
@@ -89,6 +90,7 @@ final class BackupWriter {
             Repository repository,
             long nowMillis,
             boolean isExtra,
+            boolean forks,
             Supplier<List<StoredFile>> unchanged,
             ProgressListener listener)
             throws IOException {
@@ -124,7 +126,9 @@ final class BackupWriter {
                             state.version(),
                             writer.takeFiles(unchanged.get()),
                             writer.takeLog(gaps),
-                            admitted.lineage(),
+                            forks && admitted.previous() != null
+                                    ? admitted.lineage().forked(contents, nowMillis)
+                                    : admitted.lineage(),
                             isExtra,
                             places.feeds(store));
             state.checkNotRecycled();

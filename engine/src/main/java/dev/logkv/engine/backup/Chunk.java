@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -21,10 +22,21 @@ record Chunk(long offset, int bytes, UUID digest, long generation) {
     static final int ENTRY_BYTES = 28;
 
     private static final Pattern NAME =
-            Pattern.compile("[0-9]{12}-[0-9]+-[0-9a-f]{32}-[0-9]+\\.(table|values|log|backup)");
+            Pattern.compile(
+                    "[0-9]{12}-[0-9]{1,18}-[0-9a-f]{32}-[0-9]{1,18}\\.(table|values|log|backup)");
 
     static boolean isName(String name) {
         return NAME.matcher(name).matches();
+    }
+
+    /** Returns the chunk with a valid name. */
+    static Chunk named(String name, int bytes) {
+        String[] parts = name.split("[-.]");
+        var digest =
+                new UUID(
+                        HexFormat.fromHexDigitsToLong(parts[2], 0, 16),
+                        HexFormat.fromHexDigitsToLong(parts[2], 16, 32));
+        return new Chunk(Long.parseLong(parts[1]), bytes, digest, Long.parseLong(parts[3]));
     }
 
     /** Returns whether a chunk's name has a digest. */

@@ -2,16 +2,17 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.RecordScanner;
-import dev.logkv.engine.log.SegmentHeader;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,11 @@ final class ClockReadings {
     private final long wantedMillis;
     private final List<Reading> readings = new ArrayList<>();
 
-    ClockReadings(long wantedMillis) {
+    /** Receives the objects whose loss keeps the target time from being restored. */
+    private final Map<String, LogKVException.Corruption> lost;
+
+    ClockReadings(long wantedMillis, Map<String, LogKVException.Corruption> lost) {
+        this.lost = lost;
         this.wantedMillis = wantedMillis;
     }
 
@@ -115,13 +120,14 @@ final class ClockReadings {
     /** Adds the two batches around the target time; times never decrease within a segment. */
     private void addBatches(StoredPart part, History history, Repository repository)
             throws IOException {
-        StoredFile file = part.file();
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = Downloads.load(repository.objects(), file, arena);
-            SegmentHeader header = SegmentHeader.read(bytes, file.name(), part.number());
-            RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
+            IntactLog log =
+                    IntactLog.load(
+                            repository.objects(), history.head().storeId(), part, lost, arena);
+            RecordScanner records = log.records();
             Reading last = null;
-            while (records.next()) {
+            Reading next = null;
+            while (next == null && records.next()) {
                 if (records.operations() > 0) {
                     Reading batch =
                             new Reading(
@@ -131,17 +137,26 @@ final class ClockReadings {
                                     false,
                                     history);
                     if (batch.millis > wantedMillis) {
-                        readings.add(batch);
-                        break;
+                        next = batch;
+                    } else {
+                        last = batch;
                     }
-                    last = batch;
                 }
             }
-            if (last != null) {
-                readings.add(last);
+            LogKVException.Corruption loss = log.loss();
+            if (next == null && loss != null) {
+                // Any of the lost batches may precede the target time, so the restore needs them
+                // all.
+                lost.put(loss.file(), loss);
+                next =
+                        new Reading(
+                                wantedMillis,
+                                records.nextSequence() - 1,
+                                part.nextSequence() - 1,
+                                false,
+                                history);
             }
-        } catch (LogKVException.Corruption problem) {
-            throw Downloads.refusal(problem);
+            Stream.of(last, next).filter(Objects::nonNull).forEach(readings::add);
         }
     }
 

@@ -42,15 +42,6 @@ final class Downloads implements AutoCloseable {
         return bytes;
     }
 
-    /** Adds the advice for a restore that has met corruption. */
-    static LogKVException.Corruption refusal(LogKVException.Corruption problem) {
-        return new LogKVException.Corruption(
-                problem.file(),
-                problem.offset(),
-                problem.problem()
-                        + ". Nothing was restored; verify the backups to see which ones are intact");
-    }
-
     /**
      * Starts to read a file, whose pieces follow those of the earlier files.
      *

@@ -24,13 +24,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of a repository in an object store, or of an encrypted one. Format:
- * docs/format/backup.md.
+ * The root of a repository. Format: docs/format/backup.md.
  *
  * @param isReleased whether its writer has finished
  * @param generation see {@link BackupCatalog#generation}
  * @param owner the store that is backed up continuously, even if it has no backup yet; null if
- *     none, and for a shard
+ *     none. For a shard, it has the id of that store's node
  * @param leaders the last leader of each cluster that has written, oldest first
  * @param backups the chunk with the metadata of each backup, by number
  * @param growth the {@linkplain BackupFormat#growthBytes current log} of the newest backup; empty
@@ -105,11 +104,22 @@ record Head(
         return leader().map(Leader::cluster);
     }
 
-    Head ledBy(Leader leader) {
+    /** Returns the node of a cluster that backs the shard up, or null if none is recorded. */
+    @Nullable UUID node(UUID cluster) {
+        return owner != null && cluster().equals(Optional.of(cluster)) ? owner.storeId : null;
+    }
+
+    Head ledBy(Leader leader, @Nullable UUID node) {
         List<Leader> all = new ArrayList<>(leaders);
         all.removeIf(known -> known.cluster().equals(leader.cluster()));
         all.add(leader);
-        return new Head(isReleased, generation, null, all, backups, growth);
+        return new Head(
+                isReleased,
+                generation,
+                node == null ? null : new Owner(node, new UUID(0, 0)),
+                all,
+                backups,
+                growth);
     }
 
     Head ownedBy(Owner store) {
@@ -124,8 +134,8 @@ record Head(
         return new Head(true, generation, owner, leaders, backups, growth);
     }
 
-    Head inNextGeneration() {
-        return new Head(isReleased, generation + 1, owner, leaders, backups, growth);
+    Head inGeneration(long least) {
+        return new Head(isReleased, Math.max(generation, least), owner, leaders, backups, growth);
     }
 
     Head with(SortedMap<Long, Chunk> others, byte[] log) {

@@ -4,11 +4,11 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,25 +18,40 @@ import org.jspecify.annotations.Nullable;
  * another has done so.
  *
  * <p>Old heads are deleted, so a writer that has slept may find its next number free again. Readers
- * ignore such a head, since a higher one exists. The writer notices too: heads are deleted in
- * ascending order, so its previous head is gone. Before it deletes any data, it also lists the
- * heads.
+ * ignore such a head, since a higher one exists. The writer notices too: writers delete heads in
+ * ascending order, so its previous head is gone, and it then lists the heads. It also does so
+ * before it deletes any data. If the listing shows no other head, its own was lost, and is
+ * replaced.
  *
  * <p>A commit that fails may still arrive. It therefore stays pending, and is repeated with the
  * same bytes before any other. Engine threads only; not thread-safe.
  */
 final class HeadChain {
+
+    /**
+     * The object with the number of a recent head. A listing starts there, and so skips the older
+     * heads and their delete markers. On disk: never change.
+     */
+    private static final String HINT = "HEAD";
+
+    private static final int HINT_COMMITS = 256;
+
+    /** After a failed deletion, only every so many commits try again. */
+    private static final int RETRY_COMMITS = 64;
+
     /**
      * A running writer replaces the head once a second, so an attempt to read or take it seldom
      * loses the race.
      */
-    private static final int ATTEMPTS_MAX = 50;
+    static final int ATTEMPTS_MAX = 50;
 
     /** Enough of a stored head to include the writer's id, or the cipher's nonce. */
     private static final int IDENTITY_BYTES = 64;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Link(long number, Head head, byte[] stored) {
+        static final Link NONE = new Link(0, Head.EMPTY, new byte[0]);
+
         String name() {
             return Head.name(number);
         }
@@ -44,16 +59,19 @@ final class HeadChain {
 
     private final ObjectStore objects;
     private final BackupStorage storage;
-    private final UUID writer;
-    private final NavigableSet<String> obsolete = new TreeSet<>();
-    private Link current = new Link(0, Head.EMPTY, new byte[0]);
+    private final UUID writer = UUID.randomUUID();
+    private Link current = Link.NONE;
     private @Nullable Link pending;
     private boolean isFenced;
+    private long hinted;
+    private int losses;
 
-    HeadChain(ObjectStore objects, UUID writer) {
+    /** The next head that this writer deletes. A sweep deletes those that others have left. */
+    private long oldest;
+
+    HeadChain(ObjectStore objects) {
         this.objects = objects;
         this.storage = objects.storage();
-        this.writer = writer;
     }
 
     /** Returns the head that was last read or committed. */
@@ -61,9 +79,14 @@ final class HeadChain {
         return current.head;
     }
 
-    /** Returns the number of that head. */
+    /** Returns the number of that head, or 0. */
     long number() {
         return current.number;
+    }
+
+    /** Returns how often this writer has found its head missing. */
+    int losses() {
+        return losses;
     }
 
     /** Returns whether the last commit is known to have succeeded. */
@@ -72,64 +95,87 @@ final class HeadChain {
     }
 
     /**
-     * Reads the newest head.
+     * Reads the newest head, and returns whether there is one.
      *
-     * @throws LogKVException.Corruption if it is corrupt, or missing although there are backups
+     * @throws LogKVException.Corruption if it is corrupt
      * @throws IllegalArgumentException if the key is wrong
      */
-    Head load() throws IOException {
-        int missing = 0;
+    boolean load() throws IOException {
+        if (current.number == 0 && !objects.isLocal()) {
+            hinted = readHint();
+        }
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            List<String> names = names();
-            if (!names.isEmpty()) {
-                byte[] stored = storage.get(names.getLast(), 0, Integer.MAX_VALUE);
-                if (stored != null) {
-                    current = decode(names.getLast(), stored);
-                    return current.head;
-                }
-            } else if (objects.names("").stream().noneMatch(RepositoryFiles::isBackupChunk)) {
-                current = new Link(0, Head.EMPTY, new byte[0]);
-                return current.head;
-            } else if (++missing > 2) { // a listing need not be atomic
-                throw new LogKVException.Corruption(Head.PREFIX + "*", 0, "the file is missing");
+            long known = Math.max(hinted, current.number);
+            long number = highestFrom(known);
+            if (number == 0 && known > 0) {
+                number = highestFrom(0);
+            }
+            if (number == 0) {
+                current = Link.NONE;
+                return false;
+            }
+            byte[] stored = storage.get(Head.name(number), 0, Integer.MAX_VALUE);
+            if (stored != null) {
+                current = new Link(number, Head.EMPTY, stored); // a claim can replace a corrupt one
+                oldest = number;
+                current = new Link(number, decode(number, stored), stored);
+                return true;
             }
         }
         throw new IOException("its head changes faster than it can be read");
     }
 
-    private Link decode(String name, byte[] stored) {
+    private long readHint() throws IOException {
+        try {
+            byte[] hint = storage.get(HINT, 0, IDENTITY_BYTES);
+            String name = hint == null ? "" : new String(hint, StandardCharsets.US_ASCII);
+            return Head.isName(name) ? Head.number(name) : 0;
+        } catch (BackupStorage.Unavailable outage) {
+            throw outage;
+        } catch (IOException e) {
+            return 0; // it may be archived; any other failure will recur
+        }
+    }
+
+    private Head decode(long number, byte[] stored) {
         if (stored.length >= Envelope.BYTES && Head.isPlain(stored) == objects.isEncrypted()) {
             throw objects.keyMismatch();
         }
         try {
-            return new Link(
-                    Head.number(name),
-                    Head.read(objects.unseal(name, stored), Head.number(name)),
-                    stored);
+            return Head.read(objects.unseal(Head.name(number), stored), number);
         } catch (KeyException e) {
             throw new IllegalArgumentException(
                     "wrong key for %s: %s".formatted(storage.location(), e.getMessage()), e);
         }
     }
 
-    /** Takes the register over, which fences off its writer. */
-    void claim(Head.Claim claim) throws IOException {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            Link next = link(claim.apply(load()).claimed());
-            if (create(next)) {
-                boolean isOverwritten = storage.putIfAbsent(next.name(), next.stored);
-                if (isNewest(next)) {
-                    deleteObsolete();
-                    if (isOverwritten) {
-                        throw new IOException(
-                                "the storage ignores conditional writes (If-None-Match), so two writers could corrupt the backups");
-                    }
-                    current = next;
-                    return;
-                }
-            }
+    /**
+     * Replaces the head that was last read, which fences off its writer. Returns false if another
+     * writer has come first.
+     *
+     * @param wasLost whether there were heads that are all gone. The new one then exceeds them
+     */
+    boolean claim(Head head, boolean wasLost) throws IOException {
+        Link next =
+                link(
+                        current.number == 0 && wasLost
+                                ? hinted + 2 * HINT_COMMITS
+                                : current.number + 1,
+                        head);
+        if (!create(next)) {
+            return false;
         }
-        throw new IOException("its head changes faster than it can be taken over");
+        boolean isOverwritten = !objects.isLocal() && storage.putIfAbsent(next.name(), next.stored);
+        if (highestFrom(next.number) != next.number) {
+            return false;
+        }
+        oldest = current.number == 0 ? next.number : current.number;
+        advanceTo(next);
+        if (isOverwritten) {
+            throw new IOException(
+                    "the storage ignores conditional writes (If-None-Match), so two writers could corrupt the backups. If only one store or cluster ever writes here, give --backup-single-writer (Backup.asOnlyWriter)");
+        }
+        return true;
     }
 
     /**
@@ -144,7 +190,7 @@ final class HeadChain {
         if (pending != null) {
             throw new IOException("the outcome of the last commit is unknown");
         }
-        pending = link(next);
+        pending = link(current.number + 1, next);
         complete(pending);
     }
 
@@ -155,24 +201,63 @@ final class HeadChain {
         if (pending != null && !isFenced) {
             complete(pending);
         }
-        if (isFenced || !isNewest(current)) {
+        long highest = isFenced ? Long.MAX_VALUE : highestFrom(current.number);
+        if (highest > current.number) {
             throw fenced();
         }
-        deleteObsolete();
+        if (highest == 0) {
+            commit(current.head);
+        }
+    }
+
+    /** Notes that a sweep has deleted the heads before a number. */
+    void forgetBefore(long number) {
+        oldest = Math.max(oldest, number);
     }
 
     private void complete(Link next) throws IOException {
-        if (!create(next) || !exists(current, IDENTITY_BYTES)) {
+        if (!create(next)) {
             throw fenced();
         }
-        obsolete.add(current.name());
-        current = next;
+        if (!exists(current, IDENTITY_BYTES)) {
+            if (!objects.names(Head.PREFIX).stream()
+                    .filter(Head::isName)
+                    .allMatch(next.name()::equals)) {
+                if (highestFrom(next.number) == next.number) {
+                    var _ =
+                            objects.tryDelete(
+                                    List.of(next.name())); // it may hide the head of a new store
+                }
+                throw fenced();
+            }
+            losses++;
+            objects.warnings.add(
+                    "the head of %s was lost, and is replaced".formatted(storage.location()));
+        }
         pending = null;
-        deleteObsolete();
+        advanceTo(next);
     }
 
-    private Link link(Head head) {
-        long number = current.number + 1;
+    /** Neither the hint nor the deletions affect the backups, so neither may fail a commit. */
+    private void advanceTo(Link next) {
+        current = next;
+        if (!objects.isLocal() && next.number - hinted >= HINT_COMMITS) {
+            try {
+                storage.put(HINT, next.name().getBytes(StandardCharsets.US_ASCII));
+                hinted = next.number;
+            } catch (IOException e) {
+                // The next commit tries again.
+            }
+        }
+        if (objects.deletionProblem() == null || next.number % RETRY_COMMITS == 0) {
+            long end = Math.min(next.number, oldest + 2); // catches up without a delay
+            while (oldest < end && objects.tryDelete(List.of(Head.name(oldest)))) {
+                oldest++;
+            }
+        }
+    }
+
+    private Link link(long number, Head head) {
         return new Link(
                 number, head, objects.seal(Head.name(number), head.toBytes(number, writer)));
     }
@@ -186,24 +271,18 @@ final class HeadChain {
         return Arrays.equals(storage.get(link.name(), 0, bytes), Arrays.copyOf(link.stored, bytes));
     }
 
-    private boolean isNewest(Link link) throws IOException {
-        List<String> names = names();
-        if (names.isEmpty() || !names.getLast().equals(link.name())) {
-            return false;
-        }
-        obsolete.addAll(names.subList(0, names.size() - 1));
-        return true;
-    }
-
-    private void deleteObsolete() throws IOException {
-        while (!obsolete.isEmpty()) {
-            storage.delete(List.of(obsolete.first()));
-            obsolete.removeFirst();
-        }
-    }
-
-    private List<String> names() throws IOException {
-        return objects.names(Head.PREFIX).stream().filter(Head::isName).toList();
+    /** Returns the number of the highest head, or 0 if there is none from a number on. */
+    private long highestFrom(long first) throws IOException {
+        Collection<String> names =
+                first == 0 || objects.isLocal()
+                        ? objects.names(Head.PREFIX)
+                        : storage.listAfter(Head.PREFIX, Head.name(first - 1)).keySet();
+        return names.stream()
+                .filter(Head::isName)
+                .mapToLong(Head::number)
+                .filter(number -> number >= first)
+                .max()
+                .orElse(0);
     }
 
     private LogKVException.Locked fenced() {

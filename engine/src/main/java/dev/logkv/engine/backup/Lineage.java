@@ -25,12 +25,27 @@ record Lineage(
     static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false);
 
     /**
+     * Returns this lineage for the next backup of a repository, which starts a timeline at a time.
+     */
+    Lineage forked(RepositoryListing contents, long millis) {
+        return new Lineage(
+                location,
+                series,
+                isAdopting,
+                new Fork(contents.nextNumber(), millis, true),
+                contents.nextLine(),
+                isHostFixed);
+    }
+
+    /**
      * The start of a timeline.
      *
      * @param number the number of its first backup; 0 if that has format version 1
-     * @param millis the time of the restore, if known; otherwise the end time of the earlier
-     *     backups, or {@link Long#MIN_VALUE} if there were none
-     * @param isExact whether {@code millis} is the time of the restore
+     * @param millis the time of the restore, or that at which a replica had caught up, if known;
+     *     otherwise the end time of the earlier backups, or {@link Long#MIN_VALUE} if there were
+     *     none
+     * @param isExact whether {@code millis} is the time of the restore, or that at which a replica
+     *     had caught up
      */
     record Fork(long number, long millis, boolean isExact) {
 

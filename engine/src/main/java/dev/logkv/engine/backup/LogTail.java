@@ -37,7 +37,7 @@ final class LogTail implements AutoCloseable {
      * How often an object store, which charges for requests, is told that the store is still idle,
      * in milliseconds.
      */
-    private static final long HEARTBEAT_MILLIS = 60_000;
+    static final long HEARTBEAT_MILLIS = 60_000;
 
     /** Thrown if the store deleted a segment before it was copied. */
     static final class SegmentGone extends IOException {

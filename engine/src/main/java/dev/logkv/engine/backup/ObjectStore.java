@@ -13,8 +13,10 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -36,13 +38,22 @@ final class ObjectStore {
     private volatile ObjectSizes nextSizes = sizes;
 
     private final AtomicLong writtenBytes = new AtomicLong();
+    private volatile @Nullable String deletionProblem;
+    private volatile @Nullable Inheritance inheritance;
+
+    /** What the writer should know, although its work succeeds. It logs and removes them. */
+    final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
     /** A failure of the repository, as opposed to one of the store that is being copied. */
     static final class Failure extends IOException {
         private static final long serialVersionUID = 1;
 
         Failure(IOException cause) {
-            super(cause.getMessage(), cause);
+            this(String.valueOf(cause.getMessage()), cause);
+        }
+
+        Failure(String message, IOException cause) {
+            super(message, cause);
         }
     }
 
@@ -120,12 +131,48 @@ final class ObjectStore {
 
     /** Returns whether all objects of a file are known to exist. */
     boolean hasAll(StoredFile file) {
-        return file.objects().stream().allMatch(name -> sizes.get(name) > 0);
+        return file.chunks().isEmpty()
+                ? isListed(file.name())
+                : file.chunks().stream()
+                        .allMatch(chunk -> sizes.get(chunk.name(file.name())) >= chunk.bytes());
+    }
+
+    /** Returns whether an object is known to exist, and is not archived. */
+    boolean isListed(String name) {
+        return sizes.get(name) > 0;
     }
 
     /** Returns whether all objects of a backup's files are known to exist. */
     boolean hasAll(StoredBackup backup) {
         return backup.references().allMatch(this::hasAll);
+    }
+
+    /** Deletes objects. Returns false after a failure, which only wastes space. */
+    boolean tryDelete(List<String> names) {
+        try {
+            storage.delete(names);
+            deletionProblem = null;
+            return true;
+        } catch (IOException e) {
+            String problem =
+                    "cannot delete obsolete objects in %s, so no space is reclaimed: %s"
+                            .formatted(storage.location(), e.getMessage());
+            if (deletionProblem == null) {
+                warnings.add(problem);
+            }
+            deletionProblem = problem;
+            return false;
+        }
+    }
+
+    /** Returns why the last deletion has failed, or null if it has not. */
+    @Nullable String deletionProblem() {
+        return deletionProblem;
+    }
+
+    /** Makes {@link #ensure} copy the chunks that another repository has. */
+    void inherit(Inheritance from) {
+        inheritance = from;
     }
 
     /** Treats an object as deleted, and returns its size. */
@@ -160,15 +207,24 @@ final class ObjectStore {
         if (has(name, content)) {
             return 0;
         }
-        byte[] stored = seal(name, content);
+        Inheritance from = inheritance;
         try {
+            if (from != null && from.copy(name)) {
+                record(name, content.length);
+                return 0;
+            }
+            byte[] stored = seal(name, content);
             storage.put(name, stored);
+            record(name, stored.length);
+            return content.length;
         } catch (IOException e) {
             throw new Failure(e);
         }
-        sizes.put(name, stored.length);
-        nextSizes.put(name, stored.length);
-        return content.length;
+    }
+
+    private void record(String name, int bytes) {
+        sizes.put(name, bytes);
+        nextSizes.put(name, bytes);
     }
 
     /**
@@ -254,7 +310,7 @@ final class ObjectStore {
         try {
             content = storage.get(name, offset, bytesMax);
         } catch (IOException e) {
-            if (isLocal()) {
+            if (isLocal() || (!(e instanceof BackupStorage.Unavailable) && isArchived(name))) {
                 throw new LogKVException.Corruption(
                         name, offset, "it cannot be read: " + e.getMessage());
             }
@@ -264,6 +320,14 @@ final class ObjectStore {
             throw new LogKVException.Corruption(name, 0, "the file is missing");
         }
         return content;
+    }
+
+    private boolean isArchived(String name) {
+        try {
+            return storage.list(name).getOrDefault(name, 1L) == 0;
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     /** Returns the stored form of an object that is about to be written, and counts its bytes. */

@@ -40,16 +40,46 @@ final class Reports {
         }
         List<Backup.Span> spans = new ArrayList<>();
         for (History history : History.all(contents.backups())) {
-            StoredBackup head = history.head();
-            spans.add(
-                    new Backup.Span(
-                            contents.timeline(head).line(),
-                            history.firstSequence(),
-                            Instant.ofEpochMilli(history.firstMillis()),
-                            head.sequence(),
-                            Instant.ofEpochMilli(head.knownMillis())));
+            StoredBackup end = history.head();
+            List<StoredBackup> all = contents.backups();
+            for (int i = all.indexOf(end); i > 0; i--) {
+                StoredBackup before = all.get(i - 1);
+                if (isAfterLapse(all.get(i), before)
+                        && history.contains(all.get(i))
+                        && history.contains(before)) {
+                    spans.add(
+                            span(
+                                    contents,
+                                    before.sequence(),
+                                    all.get(i).lineage().fork().millis(),
+                                    end));
+                    end = before;
+                }
+            }
+            spans.add(span(contents, history.firstSequence(), history.firstMillis(), end));
         }
         return new Backup.Listing(backups, spans, damaged(contents));
+    }
+
+    /**
+     * Returns whether a replica was behind between two of its backups; see {@link
+     * BackupFollower#fork}.
+     */
+    private static boolean isAfterLapse(StoredBackup backup, StoredBackup before) {
+        Lineage.Fork fork = backup.lineage().fork();
+        return fork.isExact()
+                && fork.number() == backup.number()
+                && backup.version().branch().equals(before.version().branch());
+    }
+
+    private static Backup.Span span(
+            RepositoryListing contents, long firstSequence, long firstMillis, StoredBackup end) {
+        return new Backup.Span(
+                contents.timeline(end).line(),
+                firstSequence,
+                Instant.ofEpochMilli(firstMillis),
+                end.sequence(),
+                Instant.ofEpochMilli(end.knownMillis()));
     }
 
     /** Returns the backups whose {@code .backup} file is corrupt. */

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,45 +20,20 @@ final class Repository implements AutoCloseable {
     /** Ten pages of an object store's listing. */
     private static final int QUICK_LISTING_MAX = 10_000;
 
+    /** Bounds the heap that names take if nothing can ever be deleted. */
+    private static final int DELETIONS_MAX = 100_000;
+
     private final ObjectStore objects;
     private final BackupCatalog catalog;
 
     private @Nullable RepositoryListing contents;
     private @Nullable KnownFiles known;
+    private List<StoredFile> inherited = List.of();
 
-    /**
-     * Opens a repository, which may be empty. Its objects determine the kind of its catalog.
-     *
-     * @param isShared whether the leaders of a shard take turns as its writer
-     */
-    Repository(ObjectStore objects, boolean isShared) throws IOException {
+    /** Opens a repository, which may be empty. */
+    Repository(ObjectStore objects) {
         this.objects = objects;
-        this.catalog =
-                usesHead(objects, isShared)
-                        ? new HeadCatalog(objects, UUID.randomUUID())
-                        : new FileCatalog(objects);
-    }
-
-    private static boolean usesHead(ObjectStore objects, boolean isShared) throws IOException {
-        if (!objects.isLocal() && objects.names(Head.PREFIX).stream().anyMatch(Head::isName)) {
-            return true;
-        }
-        List<String> names = objects.names("");
-        if (names.stream()
-                .anyMatch(name -> Head.isName(name) || RepositoryFiles.isBackupChunk(name))) {
-            return true;
-        }
-        boolean hasFiles =
-                names.stream().anyMatch(name -> RepositoryFiles.backupNumber(name).isPresent());
-        if (hasFiles && isShared) {
-            throw new IllegalArgumentException(
-                    objects.storage().location()
-                            + " has the backups of a single node; use a new repository for those of the cluster");
-        }
-        if (hasFiles && objects.isEncrypted()) {
-            throw objects.keyMismatch();
-        }
-        return !hasFiles && (isShared || objects.isEncrypted() || !objects.isLocal());
+        this.catalog = new BackupCatalog(objects);
     }
 
     ObjectStore objects() {
@@ -79,6 +55,9 @@ final class Repository implements AutoCloseable {
     KnownFiles known() throws IOException {
         if (known == null) {
             known = new KnownFiles(contents().backups());
+            if (contents().backups().isEmpty()) {
+                inherited.forEach(known::add);
+            }
         }
         return known;
     }
@@ -87,18 +66,57 @@ final class Repository implements AutoCloseable {
         return catalog.generation();
     }
 
-    /** Reads the newest head, which is empty if there is none. Not for a writer. */
+    /** See {@link BackupCatalog#load}. */
     Head head() throws IOException {
-        return catalog instanceof HeadCatalog heads ? heads.load() : Head.EMPTY;
+        return catalog.load();
+    }
+
+    /** Like {@link #head}, but throws if the head is lost. */
+    Head intactHead() throws IOException {
+        Head head = head();
+        LogKVException.Corruption loss = catalog.loss();
+        if (loss != null) {
+            throw new LogKVException.Corruption(
+                    loss.file(),
+                    loss.offset(),
+                    "%s; see 'logkv backups %s'"
+                            .formatted(loss.problem(), objects.storage().location()));
+        }
+        return head;
     }
 
     /** Returns the number of the head that was last read; 0 for none. */
     long headNumber() {
-        return catalog instanceof HeadCatalog heads ? heads.headNumber() : 0;
+        return catalog.headNumber();
     }
 
-    boolean hasHeads() {
-        return catalog instanceof HeadCatalog;
+    /** See {@link HeadChain#losses}. */
+    int headLosses() {
+        return catalog.headLosses();
+    }
+
+    /** Lets the first backup share files with another repository. */
+    void inherit(Inheritance from) {
+        inherited = from.files();
+        objects.inherit(from);
+        known = null;
+    }
+
+    /** See {@link BackupCatalog#beat}. */
+    void beat() throws IOException {
+        catalog.beat();
+    }
+
+    /**
+     * Repairs the catalog after a listing of the objects, and returns how many others the backups
+     * lack.
+     */
+    long countMissing() throws IOException {
+        catalog.repair();
+        return files().flatMap(file -> file.objects().stream())
+                .filter(name -> !objects.isListed(name))
+                .distinct()
+                .count();
     }
 
     /** Becomes the writer, and lists the objects unless that {@linkplain #isSlowToList is slow}. */
@@ -170,42 +188,57 @@ final class Repository implements AutoCloseable {
     }
 
     /**
-     * Deletes the objects that no backup refers to, and returns their size. No backup may be
-     * unreadable or in progress.
+     * Deletes the objects that no backup refers to, and returns their size; a failure is a warning.
+     * No backup may be unreadable or in progress.
      *
      * @param progress may extend the newest backup in an object store meanwhile
      */
     long deleteUnreferenced(Progress progress) throws IOException {
-        List<String> unused = unreferenced(progress);
-        if (unused.isEmpty()) {
-            return 0;
-        }
-        known = null;
-        long bytes = unused.stream().mapToLong(objects::forget).sum();
-        if (objects.isLocal()) {
-            // The lock excludes other writers, and a full disk may have no room for a commit.
-            objects.storage().delete(unused);
-            return bytes;
-        }
-        catalog.endGeneration();
-        try (Transfers transfers = objects.transfers(progress)) {
-            transfers.submit(
-                    () -> {
-                        objects.storage().delete(unused);
-                        return unused;
-                    },
-                    _ -> {});
-            transfers.finish();
+        long bytes = 0;
+        for (boolean hasMore = true; hasMore; ) {
+            long head = catalog.headNumber();
+            var count = new AtomicInteger();
+            List<String> unused = unreferenced(head, count, progress);
+            if (!unused.isEmpty()) {
+                known = null;
+                long size = unused.stream().mapToLong(objects::forget).sum();
+                if (!delete(unused, progress)) {
+                    return bytes;
+                }
+                bytes += size;
+            }
+            hasMore = count.get() > DELETIONS_MAX;
+            if (!hasMore) {
+                catalog.forgetHeadsBefore(head);
+            }
         }
         return bytes;
     }
 
-    private List<String> unreferenced(Progress progress) throws IOException {
+    private boolean delete(List<String> unused, Progress progress) throws IOException {
+        if (objects.isLocal()) {
+            // The lock excludes other writers, and a full disk may have no room for a commit.
+            return objects.tryDelete(unused);
+        }
+        catalog.endGeneration();
+        var isDeleted = new AtomicBoolean();
+        try (Transfers transfers = objects.transfers(progress)) {
+            transfers.submit(() -> objects.tryDelete(unused), isDeleted::set);
+            transfers.finish();
+        }
+        return isDeleted.get();
+    }
+
+    /** Returns some or all of the unreferenced objects and the heads before one, and counts all. */
+    private List<String> unreferenced(long head, AtomicInteger count, Progress progress)
+            throws IOException {
         ObjectSizes referenced = referenced();
         Predicate<String> isUnused =
                 name ->
-                        referenced.get(name) == 0
-                                && (Chunk.isName(name) || RepositoryFiles.isStored(name));
+                        (Head.isName(name)
+                                        ? Head.number(name) < head
+                                        : referenced.get(name) == 0 && RepositoryFiles.isData(name))
+                                && count.incrementAndGet() <= DELETIONS_MAX;
         if (objects.isLocal()) {
             return objects.names("").stream().filter(isUnused).toList();
         }
@@ -221,12 +254,10 @@ final class Repository implements AutoCloseable {
         } catch (LogKVException.Locked replaced) {
             // All backups are committed, and there is nothing left to release.
         } catch (IOException e) {
-            if (!objects.isLocal()) { // a directory is released by its lock
-                throw new IOException(
-                        "the backups are committed, but the repository was not released, which can pause a continuous backup for minutes: "
-                                + e.getMessage(),
-                        e);
-            }
+            throw new IOException(
+                    "the backups are committed, but the repository was not released, which can pause a continuous backup for minutes: "
+                            + e.getMessage(),
+                    e);
         } finally {
             if (objects.storage() instanceof DirectoryStorage(Directory directory)) {
                 directory.close();

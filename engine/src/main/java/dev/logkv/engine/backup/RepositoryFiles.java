@@ -94,14 +94,19 @@ final class RepositoryFiles {
         return STORED.matcher(name).matches();
     }
 
+    /**
+     * Returns whether an object has the content or the metadata of backups, in any format version.
+     */
+    static boolean isData(String name) {
+        return Chunk.isName(name) || isStored(name) || backupNumber(name).isPresent();
+    }
+
     /** Returns whether a file belongs to a repository, finished or not. */
     static boolean isOwn(String name) {
         String finished =
                 isUnfinished(name) ? name.substring(0, name.length() - UNFINISHED.length()) : name;
-        return isStored(finished)
-                || Chunk.isName(finished)
+        return isData(finished)
                 || Head.isName(finished)
-                || backupNumber(finished).isPresent()
                 || (isUnfinished(name) && finished.matches("[0-9]{12}\\.(table|values)"));
     }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cipher null if the repository is not encrypted
  * @param isAdopting whether a store that is backed up replaces all stores backed up there before
- * @param leader null unless the store is the leader among replicas
+ * @param role null unless the store is a replica
  */
 record RepositoryPaths(
         FileSystem fileSystem,
@@ -31,23 +32,36 @@ record RepositoryPaths(
         RepositorySite site,
         @Nullable BackupCipher cipher,
         boolean isAdopting,
-        @Nullable ShardLeader leader) {
+        @Nullable ShardRole role) {
 
     RepositoryPaths adopting() {
-        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, leader);
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, role);
     }
 
     RepositoryPaths encrypted(BackupCipher other) {
-        return new RepositoryPaths(fileSystem, scheduler, site, other, isAdopting, leader);
+        return new RepositoryPaths(fileSystem, scheduler, site, other, isAdopting, role);
     }
 
     RepositoryPaths shard(int number) {
         return new RepositoryPaths(
-                fileSystem, scheduler, site.shard(number), cipher, isAdopting, leader);
+                fileSystem, scheduler, site.shard(number), cipher, isAdopting, role);
     }
 
-    RepositoryPaths ledBy(ShardLeader other) {
+    RepositoryPaths inRole(ShardRole other) {
         return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, other);
+    }
+
+    /** Returns these paths with a decorator around their object store, if they have one. */
+    RepositoryPaths through(UnaryOperator<BackupStorage> decorator) {
+        return site instanceof RepositorySite.Remote(BackupStorage storage)
+                ? new RepositoryPaths(
+                        fileSystem,
+                        scheduler,
+                        new RepositorySite.Remote(decorator.apply(storage)),
+                        cipher,
+                        isAdopting,
+                        role)
+                : this;
     }
 
     /** Returns whether a directory has a store, other than an interrupted restore. */
@@ -64,12 +78,16 @@ record RepositoryPaths(
 
     /** See {@link dev.logkv.Backup#leader}. */
     Optional<ContinuousBackup.Leader> lastLeader() throws IOException {
-        try (Repository repository =
-                site instanceof RepositorySite.Remote(BackupStorage storage)
-                        ? on(storage)
-                        : openIfPresent(false)) {
-            return repository == null ? Optional.empty() : repository.head().leader();
+        try (Repository repository = openForHead()) {
+            return repository == null ? Optional.empty() : repository.intactHead().leader();
         }
+    }
+
+    /** Opens the repository without reading its backups. Returns null for a missing directory. */
+    @Nullable Repository openForHead() throws IOException {
+        return site instanceof RepositorySite.Remote(BackupStorage storage)
+                ? on(storage)
+                : openIfPresent(false);
     }
 
     /** Parses a path that a backup has recorded. */
@@ -205,8 +223,8 @@ record RepositoryPaths(
         }
     }
 
-    private Repository on(BackupStorage storage) throws IOException {
-        return new Repository(new ObjectStore(storage, cipher, scheduler), leader != null);
+    private Repository on(BackupStorage storage) {
+        return new Repository(new ObjectStore(storage, cipher, scheduler));
     }
 
     /** Returns this repository's hold on a store's log. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ record RestorePlan(
      *
      * @param line the timeline in which to look up a time or sequence number, or {@link
      *     BackupRepository#ANY_LINE}
+     * @param lost receives the objects that turn out to be lost while the point is looked up
      * @throws IllegalArgumentException if the repository does not cover the point; the message
      *     names the nearest points that it covers
      * @throws LogKVException.Corruption if the required backup file is corrupt
@@ -44,14 +46,15 @@ record RestorePlan(
             RepositoryListing contents,
             RestorePoint point,
             int line,
-            long nowMillis)
+            long nowMillis,
+            Map<String, LogKVException.Corruption> lost)
             throws IOException {
         return switch (point) {
             case RestorePoint.Newest() -> toEndOf(newest(contents), contents);
             case RestorePoint.OfBackup(long number) ->
                     toEndOf(numbered(contents, number), contents);
             case RestorePoint.AtTime(long millis) ->
-                    new TimeSearch(repository, contents, millis, nowMillis).plans(line);
+                    new TimeSearch(repository, contents, millis, nowMillis, lost).plans(line);
             case RestorePoint.AtSequence(long sequence) -> upTo(sequence, contents, line);
         };
     }
@@ -70,7 +73,10 @@ record RestorePlan(
                     problem.problem()
                             + (newest == 0
                                     ? ". There is no other backup"
-                                    : ". The newest backup that can be read is " + newest));
+                                    : ". The newest backup that can be read is "
+                                            + newest
+                                            + "; restore it with --backup "
+                                            + newest));
         }
         return contents.backups().getLast();
     }
@@ -152,6 +158,11 @@ record RestorePlan(
                                         history.parts().subList(base.part(), last + 1),
                                         sequence))
                 .toList();
+    }
+
+    /** Returns this plan up to an earlier sequence number, which is in a given part of its log. */
+    RestorePlan until(int part, long earlier) {
+        return new RestorePlan(backup, version, files, log.subList(0, part + 1), earlier);
     }
 
     /** Returns all files that the plan needs. */

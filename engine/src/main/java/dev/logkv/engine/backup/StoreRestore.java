@@ -9,7 +9,6 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.EndMark;
 import dev.logkv.engine.log.LogEnd;
-import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentCopy;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.SegmentSizes;
@@ -20,16 +19,21 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a {@link RestorePlan} by copying its files from the repository into a new store. Each
- * file is verified as it arrives. The manifest is written last, and a failure deletes everything.
- * Engine threads only.
+ * file is verified as it arrives. The manifest is written last. A failure deletes everything,
+ * unless it is the object store's: the next attempt keeps the files whose digests match. Engine
+ * threads only.
  */
 final class StoreRestore {
 
@@ -45,6 +49,9 @@ final class StoreRestore {
     private final List<String> feeds;
     private final long nowMillis;
     private final Progress progress;
+
+    /** The files that an earlier attempt has downloaded. */
+    private final Set<StoredFile> kept = new HashSet<>();
 
     /** The file that is being written. */
     private @Nullable StoreFile copy;
@@ -89,19 +96,24 @@ final class StoreRestore {
             checkEmpty(fileSystem, directory); // before the lock file is created
             directory.lock();
             checkEmpty(fileSystem, directory);
-            deleteAll(directory);
             try {
+                keepDownloaded(directory);
                 checkSpace(directory);
                 end = copyAll(directory, branch);
                 last.run();
                 directory.delete(StoredManifest.RESTORING);
                 directory.sync();
+            } catch (ObjectStore.Failure outage) {
+                throw new ObjectStore.Failure(
+                        "%s. Run the restore again; it keeps what %s has already received"
+                                .formatted(outage.getMessage(), target),
+                        outage);
             } catch (Throwable failure) {
                 Cleanup.after(failure, () -> deleteAll(directory));
                 throw failure;
             }
         } catch (Throwable failure) {
-            if (isNew) {
+            if (isNew && !(failure instanceof ObjectStore.Failure)) {
                 Cleanup.after(failure, () -> fileSystem.deleteDirectory(target));
             }
             throw failure;
@@ -125,6 +137,50 @@ final class StoreRestore {
         }
     }
 
+    /** Deletes what an earlier attempt has left, except for its marker and the complete files. */
+    private void keepDownloaded(Directory directory) throws IOException {
+        Map<String, StoredFile> wanted = new HashMap<>();
+        plan.allFiles().forEach(file -> wanted.put(RepositoryFiles.storeName(file.name()), file));
+        wanted.remove(RepositoryFiles.storeName(plan.log().getLast().file().name()));
+        for (String name : directory.list()) {
+            StoredFile stored = wanted.get(name);
+            if (stored != null && complete(directory, name, stored)) {
+                kept.add(stored);
+                progress.add(stored.bytes());
+            } else if (!name.equals(StoredManifest.RESTORING)) {
+                directory.delete(name);
+            }
+        }
+    }
+
+    /**
+     * Makes a file durable if it has a backup's bytes. Different files can have the same checksum,
+     * so only the digests of chunks show that.
+     */
+    private boolean complete(Directory directory, String name, StoredFile stored)
+            throws IOException {
+        try (StoreFile file = directory.open(name)) {
+            boolean isLog = RepositoryFiles.isLog(name);
+            if (stored.chunks().isEmpty()
+                    || stored.chunks().getLast().end() != stored.bytes()
+                    || (isLog ? file.size() < stored.bytes() : file.size() != stored.bytes())) {
+                return false;
+            }
+            for (Chunk chunk : stored.chunks()) {
+                byte[] content = ByteSource.of(file).read(chunk.offset(), chunk.bytes());
+                if (!repository.objects().digest(content).equals(chunk.digest())) {
+                    return false;
+                }
+                progress.add(0);
+            }
+            if (isLog) {
+                extend(file, stored.bytes(), false); // which also erases the mark of a last part
+            }
+            file.fsync();
+            return true;
+        }
+    }
+
     private static void deleteAll(Directory directory) throws IOException {
         Cleanup cleanup = new Cleanup();
         for (String name : directory.list()) {
@@ -137,7 +193,7 @@ final class StoreRestore {
      * The unused ends of log segments take further space, which is known only once they are read.
      */
     private void checkSpace(Directory directory) throws IOException {
-        long needed = bytes(plan);
+        long needed = bytes(plan) - kept.stream().mapToLong(StoredFile::bytes).sum();
         long free = directory.freeBytes();
         if (free < needed) {
             throw new LogKVException.OutOfSpace(
@@ -152,7 +208,9 @@ final class StoreRestore {
     }
 
     private LogEnd copyAll(Directory directory, UUID branch) throws IOException {
-        directory.create(StoredManifest.RESTORING).close();
+        if (!StoredManifest.isRestoring(directory)) {
+            directory.create(StoredManifest.RESTORING).close();
+        }
         directory.sync();
         // The log is first, because a running backup replaces its newest chunks.
         LogEnd end = copyLast(directory);
@@ -161,10 +219,14 @@ final class StoreRestore {
             for (StoredPart part : plan.log().reversed().subList(1, plan.log().size())) {
                 // The next segment is chained to the header of one without records.
                 boolean mayShrink = part.file().bytes() > SegmentHeader.BYTES;
-                downloads.add(part.file(), writer(directory, part.file(), mayShrink, syncs));
+                if (!kept.contains(part.file())) {
+                    downloads.add(part.file(), writer(directory, part.file(), mayShrink, syncs));
+                }
             }
             for (StoredFile file : plan.files()) {
-                downloads.add(file, writer(directory, file, false, syncs));
+                if (!kept.contains(file)) {
+                    downloads.add(file, writer(directory, file, false, syncs));
+                }
             }
             downloads.finish();
             syncs.finish();
@@ -189,25 +251,16 @@ final class StoreRestore {
         StoredPart last = plan.log().getLast();
         try (Arena arena = Arena.ofConfined();
                 StoreFile file = directory.create(RepositoryFiles.storeName(last.file().name()))) {
-            MemorySegment bytes = Downloads.load(repository.objects(), last.file(), arena);
-            SegmentHeader header = SegmentHeader.read(bytes, last.file().name(), last.number());
-            RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
-            LogEnd end =
-                    new LogEnd(SegmentHeader.BYTES, header.firstSequence(), header.createdMillis());
-            while (records.next() && records.nextSequence() - 1 <= plan.sequence()) {
-                if (records.operations() > 0) {
-                    end = new LogEnd(records.end(), records.nextSequence(), records.timeMillis());
-                }
-            }
-            if (records.nextSequence() - 1 < plan.sequence()) {
-                throw new LogKVException.Corruption(
-                        last.file().name(), records.end(), records.stop());
-            }
-            file.write(0, bytes.asSlice(0, end.usedBytes()));
+            IntactLog log =
+                    IntactLog.load(
+                            repository.objects(), plan.backup().storeId(), last, Map.of(), arena);
+            log.checkReaches(plan.sequence(), last.file().name());
+            LogEnd end = log.endAt(plan.sequence());
+            file.write(0, log.bytes().asSlice(0, end.usedBytes()));
             extend(file, end.usedBytes(), true);
             file.write(end.usedBytes(), EndMark.of(header(file), end));
             file.fsync();
-            progress.add(bytes.byteSize());
+            progress.add(last.file().bytes());
             return end;
         }
     }

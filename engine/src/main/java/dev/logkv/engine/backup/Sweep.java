@@ -75,9 +75,7 @@ final class Sweep {
         if (!repository.contents().damaged().isEmpty()) {
             // What a corrupt backup needs is unknown.
             return progress -> {
-                if (repository.isSlowToList()) {
-                    repository.objects().refresh(progress);
-                }
+                repository.objects().refresh(progress);
                 return new Backup.Pruned(expired.size(), 0);
             };
         }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.ClockReadings.Bounds;
 import dev.logkv.engine.backup.ClockReadings.Reading;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +24,7 @@ final class TimeSearch {
     private final RepositoryListing contents;
     private final long millis;
     private final long nowMillis;
+    private final Map<String, LogKVException.Corruption> lost;
 
     private record Candidate(Timeline timeline, Bounds bounds) {}
 
@@ -29,8 +32,15 @@ final class TimeSearch {
      * Creates a search.
      *
      * @param millis the target time
+     * @param lost receives the objects that the plans need, and that turn out to be lost
      */
-    TimeSearch(Repository repository, RepositoryListing contents, long millis, long nowMillis) {
+    TimeSearch(
+            Repository repository,
+            RepositoryListing contents,
+            long millis,
+            long nowMillis,
+            Map<String, LogKVException.Corruption> lost) {
+        this.lost = lost;
         this.repository = repository;
         this.contents = contents;
         this.millis = millis;
@@ -108,7 +118,7 @@ final class TimeSearch {
     }
 
     private Candidate candidate(Timeline timeline) throws IOException {
-        ClockReadings readings = new ClockReadings(millis);
+        ClockReadings readings = new ClockReadings(millis, lost);
         for (History history : History.all(contents.backups(), timeline::has).reversed()) {
             readings.add(history, timeline, repository);
         }

@@ -5,7 +5,7 @@
  * the entry point: {@code BackupWriter} creates backups, {@code RestorePlan} and {@code
  * StoreRestore} restore them, and {@code Sweep} prunes them. Backups read only the store's files,
  * so another process may have the store open. File I/O runs on engine threads, and changes to a
- * repository require its lock or, in an object store, the newest {@code Head}.
+ * repository require its lock, if it is a directory, and the newest {@code Head}.
  */
 @NullMarked
 package dev.logkv.engine.backup;

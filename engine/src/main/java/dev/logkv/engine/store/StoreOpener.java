@@ -28,6 +28,7 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.FileNames;
 import dev.logkv.engine.version.Manifest;
+import dev.logkv.engine.version.ManifestFiles;
 import dev.logkv.engine.version.OtherDatabase;
 import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.engine.write.Faults;
@@ -206,7 +207,11 @@ public final class StoreOpener {
         Directory directory = environment.fileSystem().openDirectory(path);
         try {
             // Check before locking, because RocksDB's lock file has the same name as ours.
-            Optional<String> other = OtherDatabase.describe(directory.list());
+            List<String> names = directory.list();
+            if (names.stream().noneMatch(name -> ManifestFiles.number(name).isPresent())) {
+                StoreAdmin.checkHasNoShards(environment.fileSystem(), path);
+            }
+            Optional<String> other = OtherDatabase.describe(names);
             if (other.isPresent()) {
                 throw new LogKVException.Io(
                         "cannot create a store in " + path + ": " + other.get(), null);

@@ -120,8 +120,7 @@ class LongRetentionTest {
     private void addOldFiles() throws IOException {
         try (var repository =
                 new Repository(
-                        new ObjectStore(bucket.client(), null, new ThreadScheduler("test-")),
-                        false)) {
+                        new ObjectStore(bucket.client(), null, new ThreadScheduler("test-")))) {
             repository.claim(found -> found);
             repository.commit(
                     repository.contents().backups().getFirst().withFiles(oldFiles().toList()));

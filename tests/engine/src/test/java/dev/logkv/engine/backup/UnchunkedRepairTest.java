@@ -46,6 +46,23 @@ class UnchunkedRepairTest {
         }
     }
 
+    @Test
+    void backup_intoADirectoryWithAFilePerBackup_givesItAHead() throws IOException {
+        site.put(STORE, "old");
+        site.create(STORE);
+        change(this::toVersion2);
+        assertThat(site.newestText()).isEqualTo("old");
+
+        site.put(STORE, "new");
+        site.create(STORE);
+
+        assertThat(DamagedStore.filesOf(site.fs, BACKUPS).keySet())
+                .anyMatch(Head::isName)
+                .doesNotContain(RepositoryFiles.backupName(1));
+        assertThat(site.backups.verify(NONE).sound()).containsExactly(1L, 2L);
+        assertThat(site.newestText()).isEqualTo("new");
+    }
+
     private interface Change {
         void apply(DirectoryStorage storage) throws IOException;
     }
@@ -58,7 +75,16 @@ class UnchunkedRepairTest {
 
     private void toVersion2(DirectoryStorage storage) throws IOException {
         Map<String, byte[]> objects = DamagedStore.filesOf(site.fs, BACKUPS);
-        StoredBackup backup = BackupFormat.read(objects.get(RepositoryFiles.backupName(1)), 1);
+        String chunk =
+                objects.keySet().stream()
+                        .filter(RepositoryFiles::isBackupChunk)
+                        .findFirst()
+                        .orElseThrow();
+        StoredBackup backup = BackupFormat.read(objects.get(chunk), 1);
+        storage.delete(
+                objects.keySet().stream()
+                        .filter(name -> name.equals(chunk) || Head.isName(name))
+                        .toList());
         for (StoredFile file : backup.references().toList()) {
             byte[] content = objects.get(file.objects().getFirst());
             files.put(file.name(), content);

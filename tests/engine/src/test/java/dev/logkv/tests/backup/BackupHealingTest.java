@@ -66,7 +66,7 @@ class BackupHealingTest {
         fill(isLogEmpty);
         SortedMap<String, byte[]> intact = DamagedStore.filesOf(site.fs, BACKUPS);
         for (String name : intact.keySet()) {
-            for (int fault = 0; fault < 4 && !name.endsWith(".backup"); fault++) {
+            for (int fault = 0; fault < 4 && !name.matches("head-.*|.*\\.backup"); fault++) {
                 SortedMap<String, byte[]> files = new TreeMap<>(intact);
                 byte[] bytes = requireNonNull(intact.get(name)).clone();
                 files.put(name, bytes);
@@ -128,7 +128,11 @@ class BackupHealingTest {
     void verify_withoutACompleteBackup_isRefused() throws IOException {
         fill(false);
         try (Directory directory = site.fs.openDirectory(BACKUPS)) {
-            directory.delete("000000000001.backup");
+            for (String name : directory.list()) {
+                if (name.matches("head-.*|.*\\.backup")) {
+                    directory.delete(name);
+                }
+            }
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> site.backups.verify(NONE))

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
@@ -125,6 +126,13 @@ public final class BackupSite {
             return new String(requireNonNull(store.get(KEY)), StandardCharsets.UTF_8);
         } finally {
             delete(RESTORED);
+        }
+    }
+
+    /** Runs rounds of a continuous backup, with their pauses. */
+    void run(BackgroundBackup backup, int rounds) {
+        for (int i = 0; i < rounds; i++) {
+            scheduler.advance(backup.round());
         }
     }
 

@@ -159,7 +159,7 @@ class BackupTest {
         home.driver.close();
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
         Set<String> kinds = new HashSet<>();
-        for (String name : files.keySet()) {
+        for (String name : files.headMap("head-").keySet()) { // RepositoryLossTest has the head
             kinds.add(name.substring(name.indexOf('.')));
             byte[] content = requireNonNull(files.get(name));
             byte[] flipped = content.clone();
@@ -185,21 +185,19 @@ class BackupTest {
 
     private void check(SortedMap<String, byte[]> files, String damaged, long last)
             throws IOException {
-        boolean isGone = !files.containsKey(damaged) && damaged.endsWith(".backup");
+
         try (SimulatedFileSystem other = fs.another()) {
             DamagedStore.write(other, BACKUPS, files);
             Backup.Verified verified = home.backups(other).verify(ProgressListener.NONE);
-            if (!isGone) {
-                assertThat(verified.problems()).extracting(Backup.Problem::file).contains(damaged);
-            }
+            assertThat(verified.problems()).extracting(Backup.Problem::file).contains(damaged);
             for (long number = 1; number <= 2; number++) {
                 if (verified.sound().contains(number)) {
                     home.check(other, new RestorePoint.OfBackup(number));
                 } else {
-                    assertRefused(other, new RestorePoint.OfBackup(number), damaged, isGone);
+                    assertRefused(other, new RestorePoint.OfBackup(number), damaged);
                 }
             }
-            if (verified.isSound() && !isGone) {
+            if (verified.isSound()) {
                 assertThat(home.check(other, new RestorePoint.Newest()).sequence()).isEqualTo(last);
             }
             DamagedStore.assertSame(files, DamagedStore.filesOf(other, BACKUPS));
@@ -207,13 +205,11 @@ class BackupTest {
         }
     }
 
-    private void assertRefused(
-            SimulatedFileSystem other, RestorePoint moment, String damaged, boolean isGone) {
+    private void assertRefused(SimulatedFileSystem other, RestorePoint moment, String damaged) {
         assertThatThrownBy(
                         () -> home.backups(other).restore(RESTORED, moment, ProgressListener.NONE))
-                .isInstanceOf(
-                        isGone ? IllegalArgumentException.class : LogKVException.Corruption.class)
-                .hasMessageContaining(isGone ? "there is no backup" : damaged);
+                .isInstanceOf(LogKVException.Corruption.class)
+                .hasMessageContaining(damaged);
         assertThat(other.isDirectory(RESTORED)).isFalse();
     }
 
@@ -256,7 +252,9 @@ class BackupTest {
         assertThatThrownBy(home::create).isInstanceOf(LogKVException.Io.class);
         long writes = fs.count(FileOperation.WRITE);
         Backup.Created made = home.create();
-        assertThat(fs.count(FileOperation.WRITE) - writes).as("the backup's own file").isOne();
+        assertThat(fs.count(FileOperation.WRITE) - writes)
+                .as("the backup's own file, and the head")
+                .isEqualTo(2);
         assertThat(made.sharedBytes()).isGreaterThan(made.newBytes());
         home.close();
     }

@@ -103,7 +103,7 @@ class BackupTimelinesTest {
             home.create();
         }
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
-        requireNonNull(files.get("000000000003.backup"))[100] ^= 1;
+        requireNonNull(files.get(chunkOf(3, files)))[100] ^= 1;
         BackupFixture.delete(fs, BACKUPS);
         DamagedStore.write(fs, BACKUPS, files);
 
@@ -126,7 +126,7 @@ class BackupTimelinesTest {
         write(home, 3);
         home.create();
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
-        String name = "000000000002.backup";
+        String name = chunkOf(2, files);
         byte[] whole = requireNonNull(files.get(name));
         byte[] damaged = whole.clone();
         damaged[100] ^= 1;
@@ -141,6 +141,13 @@ class BackupTimelinesTest {
         home.check(new RestorePoint.OfBackup(2));
         copy.driver.close();
         home.close();
+    }
+
+    private static String chunkOf(int backup, SortedMap<String, byte[]> files) {
+        return files.keySet().stream()
+                .filter(name -> name.matches("0+" + backup + "-.*\\.backup"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void replace(String name, byte[] content) throws IOException {

@@ -55,12 +55,6 @@ class ContinuousBackupTest {
         site.fs.assertNothingLeaked();
     }
 
-    private void run(BackgroundBackup backup, int rounds) {
-        for (int i = 0; i < rounds; i++) {
-            site.scheduler.advance(backup.round());
-        }
-    }
-
     private static void put(LogKV store, String text) {
         store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
         store.sync();
@@ -105,7 +99,7 @@ class ContinuousBackupTest {
                                 : Fault.NONE;
                     };
             for (int round = 0; round < 80; round++) {
-                run(backup, 1);
+                site.run(backup, 1);
                 if (random.nextInt(10) == 0) {
                     store.compact();
                 }
@@ -121,7 +115,7 @@ class ContinuousBackupTest {
                 Fault _ = faults.get();
             }
             faults = () -> Fault.NONE;
-            run(backup, 70);
+            site.run(backup, 70);
             assertThat(backup.status().problem()).as("seed %s", seed).isEmpty();
             backup.finish();
             assertThat(site.newestText(reader).strip()).isEqualTo(written.lastKey().toString());
@@ -135,11 +129,11 @@ class ContinuousBackupTest {
             BackgroundBackup backup =
                     writer.unstarted(
                             STORE, new Policy(Duration.ofDays(1), Duration.ofHours(1), budget));
-            run(backup, 1);
+            site.run(backup, 1);
             faults = () -> Fault.THROTTLED;
             long during = site.put(store, "during");
             for (int i = 0; i < 5; i++) {
-                run(backup, 1);
+                site.run(backup, 1);
                 put(store, "later");
                 store.compact();
             }
@@ -148,7 +142,7 @@ class ContinuousBackupTest {
             assertThat(backup.status().lag()).isGreaterThan(Duration.ofMinutes(2));
 
             faults = () -> Fault.NONE;
-            run(backup, 5);
+            site.run(backup, 5);
 
             assertThat(backup.status().problem()).isEmpty();
             assertThat(site.newestText(reader)).isEqualTo("later");
@@ -215,12 +209,12 @@ class ContinuousBackupTest {
     void replacedStore_staysFencedOff_evenAfterItsRestart() {
         site.put(STORE, "old");
         BackgroundBackup old = writer.unstarted(STORE, Policy.DEFAULT);
-        run(old, 1);
+        site.run(old, 1);
         reader.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "new");
         reader.unstarted(COPY, Policy.DEFAULT).finish();
         site.put(STORE, "stale");
-        run(old, 4);
+        site.run(old, 4);
         old.finish();
         BackgroundBackup restarted = writer.unstarted(STORE, Policy.DEFAULT);
         restarted.finish();
@@ -235,11 +229,11 @@ class ContinuousBackupTest {
     void manualBackupAndPrune_interruptItOnlyBriefly() {
         site.put(STORE, "one");
         BackgroundBackup backup = writer.unstarted(STORE, Policy.DEFAULT);
-        run(backup, 1);
+        site.run(backup, 1);
         long manual = reader.create(STORE, NONE).number();
         reader.prune(1);
         site.put(STORE, "two");
-        run(backup, 3);
+        site.run(backup, 3);
 
         assertThat(backup.status().problem()).isEmpty();
         assertThat(site.newestText(reader)).isEqualTo("two");
@@ -258,7 +252,7 @@ class ContinuousBackupTest {
             BackgroundBackup backup =
                     writer.asLeader(leader(new UUID(0, term / 4), 0, term))
                             .unstarted(replica, Policy.DEFAULT);
-            run(backup, 1);
+            site.run(backup, 1);
             points.put(site.put(replica, "term " + term), "term " + term);
             backup.finish();
             BackgroundBackup stale =
@@ -323,11 +317,11 @@ class ContinuousBackupTest {
         BackupRepository repository = isDirectory ? site.backups : writer;
         site.put(STORE, "old");
         BackgroundBackup old = repository.unstarted(STORE, Policy.DEFAULT);
-        run(old, 1);
+        site.run(old, 1);
         repository.restore(COPY, new RestorePoint.Newest(), NONE);
         assertThat(lead(repository, 1, 0, COPY)).isEmpty();
         site.put(STORE, "stale");
-        run(old, 3);
+        site.run(old, 3);
         old.finish();
 
         assertThat(old.status().problem()).isPresent();
@@ -343,7 +337,7 @@ class ContinuousBackupTest {
         String head = bucket.objects.lastKey();
         faults = () -> bucket.objects.containsKey(head) ? Fault.NONE : Fault.THROTTLED;
         BackgroundBackup replacement = writer.unstarted(COPY, Policy.DEFAULT);
-        run(replacement, 1);
+        site.run(replacement, 1);
 
         assertThat(once(reader, STORE)).contains("has taken over");
         assertThatThrownBy(() -> reader.create(STORE, NONE)).hasMessageContaining("has taken over");
@@ -378,7 +372,7 @@ class ContinuousBackupTest {
     void manualBackup_thatCannotRelease_saysSo_andIsOutwaited() {
         site.put(STORE, "one");
         BackgroundBackup backup = reader.unstarted(STORE, Policy.DEFAULT);
-        run(backup, 1);
+        site.run(backup, 1);
         int[] afterCommit = {0};
         faults =
                 () ->
@@ -389,9 +383,9 @@ class ContinuousBackupTest {
                                 : Fault.NONE;
         assertThatThrownBy(() -> writer.create(STORE, NONE)).hasMessageContaining("not released");
         site.put(STORE, "two");
-        run(backup, 3);
+        site.run(backup, 3);
         assertThat(backup.status().problem()).isPresent();
-        run(backup, 12);
+        site.run(backup, 12);
         backup.finish();
 
         assertThat(site.newestText(reader)).isEqualTo("two");
@@ -407,7 +401,7 @@ class ContinuousBackupTest {
                 times.add(site.put(store, "hour " + hour));
                 store.compact();
                 site.scheduler.advance(3_600_000);
-                run(backup, 1);
+                site.run(backup, 1);
             }
             backup.finish();
 
@@ -427,14 +421,14 @@ class ContinuousBackupTest {
         int seconds = Effort.of(300, 3_600);
         try (LogKV store = site.open(STORE)) {
             BackgroundBackup backup = writer.unstarted(STORE, Policy.DEFAULT);
-            run(backup, 1);
+            site.run(backup, 1);
             bucket.requests.clear();
             int writes = 0;
             for (int second = 0; second < seconds; second++) {
                 if (writeEverySeconds > 0 && second % writeEverySeconds == 0) {
                     put(store, "write " + ++writes);
                 }
-                run(backup, 1);
+                site.run(backup, 1);
             }
             System.out.println(writes + " writes in " + seconds + " s: " + bucket.requests);
 
@@ -447,7 +441,23 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void storage_thatIgnoresConditionalWrites_isRefused() {
+    void round_withALongerInterval_pausesForThat() {
+        site.put(STORE, "text");
+        BackgroundBackup backup =
+                writer.unstarted(
+                        STORE,
+                        new Policy(
+                                Duration.ofDays(1),
+                                Duration.ofHours(1),
+                                1 << 20,
+                                Duration.ofSeconds(20)));
+
+        assertThat(backup.round()).isEqualTo(20_000);
+        backup.finish();
+    }
+
+    @Test
+    void storage_withoutConditionalWrites_needsASingleWriter() {
         site.put(STORE, "text");
         BackupStorage careless =
                 Interception.of(
@@ -458,6 +468,18 @@ class ContinuousBackupTest {
                         });
 
         assertThatThrownBy(() -> site.backups(careless).create(STORE, NONE))
-                .hasMessageContaining("If-None-Match");
+                .hasMessageContainingAll("If-None-Match", "--backup-single-writer");
+
+        BackgroundBackup old =
+                site.backups(careless).asOnlyWriter().unstarted(STORE, Policy.DEFAULT);
+        site.run(old, 1);
+        reader.restore(COPY, new RestorePoint.Newest(), NONE);
+        site.put(COPY, "new");
+        once(site.backups(careless).asOnlyWriter(), COPY);
+        site.put(STORE, "stale");
+        old.finish();
+
+        assertThat(old.status().problem().orElseThrow()).contains("fenced off");
+        assertThat(site.newestText(reader)).isEqualTo("new");
     }
 }

@@ -105,6 +105,25 @@ public final class MemoryBucket {
             }
 
             @Override
+            public SortedMap<String, Long> listAfter(String prefix, String name)
+                    throws IOException {
+                SortedMap<String, Long> sizes = new TreeMap<>();
+                send("LIST", () -> objects.subMap(name, false, prefix + Character.MAX_VALUE, false))
+                        .forEach((found, bytes) -> sizes.put(found, (long) bytes.length));
+                return sizes;
+            }
+
+            @Override
+            public boolean copy(String source, String name) throws IOException {
+                return send(
+                        "COPY",
+                        () ->
+                                objects.containsKey(source)
+                                        && objects.compute(name, (_, _) -> objects.get(source))
+                                                != null);
+            }
+
+            @Override
             public void delete(List<String> names) throws IOException {
                 send("DELETE", () -> objects.keySet().removeAll(Set.copyOf(names)));
             }

@@ -555,10 +555,10 @@ public final class SeededBugs {
                         "",
                         "backups made"),
                 SeededBug.of(
-                        "files are deleted before it is durable that their backup is",
-                        "backup/DirectoryStorage.java",
-                        "throw e; } } } directory.sync();",
-                        "throw e; } } }",
+                        "the head of the backups is deleted before its successor is durable",
+                        "backup/HeadChain.java",
+                        "if (!create(next)) { throw fenced(); }",
+                        "storage.delete(List.of(current.name())); if (!create(next)) { throw fenced(); }",
                         "backups deleted"),
                 SeededBug.of(
                         "a restored store is there before its files are durable",

@@ -1,0 +1,42 @@
+package dev.logkv.engine.backup;
+
+import dev.logkv.ContinuousBackup;
+import java.time.Duration;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a store in a cluster, as the writer of its shard's repository.
+ *
+ * @param root the repository that has those of all shards below it
+ */
+record ShardRole(RepositoryPaths root, ContinuousBackup.Replica replica) {
+
+    /** Returns whether the replica is too far behind for its backup to continue. */
+    boolean isBehind() {
+        return replica.staleness().compareTo(ContinuousBackup.Replica.STALENESS_MAX) > 0;
+    }
+
+    /** A leader that always backs its shard up itself. */
+    record Leading(ContinuousBackup.Leader identity) implements ContinuousBackup.Replica {
+        @Override
+        public @Nullable UUID node() {
+            return null;
+        }
+
+        @Override
+        public Duration staleness() {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public long lapses() {
+            return 0;
+        }
+
+        @Override
+        public boolean replaces(@Nullable UUID writer) {
+            return true;
+        }
+    }
+}

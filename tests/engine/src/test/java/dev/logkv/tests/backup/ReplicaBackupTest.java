@@ -1,0 +1,227 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.ContinuousBackup;
+import dev.logkv.ContinuousBackup.Leader;
+import dev.logkv.ContinuousBackup.Policy;
+import dev.logkv.LogKV;
+import dev.logkv.encryption.TinkCipher;
+import dev.logkv.engine.backup.BackgroundBackup;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.tests.support.QuietLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the replicas of a shard take turns with its backup. */
+class ReplicaBackupTest {
+    private static final UUID CLUSTER = new UUID(1, 1);
+
+    private final BackupSite site = new BackupSite();
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final BackupRepository root = site.backups(bucket.client());
+    private final QuietLog quiet = new QuietLog();
+    private final Node first = new Node(0);
+    private final Node second = new Node(0);
+
+    /** A leader replaces a writer that is unknown or lost. */
+    private static final class Node implements ContinuousBackup.Replica {
+        final UUID id = UUID.randomUUID();
+        final int shard;
+        long term = 1;
+        long lapses;
+        boolean leads;
+        boolean hasLostWriter;
+        Duration staleness = Duration.ZERO;
+
+        Node(int shard) {
+            this.shard = shard;
+        }
+
+        @Override
+        public Leader identity() {
+            return new Leader(CLUSTER, shard, term, 0, 16_383);
+        }
+
+        @Override
+        public UUID node() {
+            return id;
+        }
+
+        @Override
+        public Duration staleness() {
+            return staleness;
+        }
+
+        @Override
+        public long lapses() {
+            return lapses;
+        }
+
+        @Override
+        public boolean replaces(UUID writer) {
+            return leads && (writer == null || hasLostWriter);
+        }
+
+        @Override
+        public OptionalInt parent() {
+            return shard == 0 ? OptionalInt.empty() : OptionalInt.of(0);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        quiet.close();
+        site.fs.assertNothingLeaked();
+    }
+
+    private BackgroundBackup start(BackupRepository to, Node node, Path store) {
+        BackgroundBackup backup = to.asReplica(node).unstarted(store, Policy.DEFAULT);
+        site.run(backup, 1);
+        assertThat(backup.status().problem()).isEmpty();
+        return backup;
+    }
+
+    /** Starts the first node's backup, and lets the second win the next election. */
+    private BackgroundBackup startAndDepose(BackupRepository to) {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in a table");
+            store.compact();
+        }
+        site.copy(STORE, COPY);
+        first.leads = true;
+        BackgroundBackup writer = start(to, first, STORE);
+        first.leads = false;
+        second.leads = true;
+        second.term = 2;
+        return writer;
+    }
+
+    @Test
+    void writer_continuesAsAFollowerAndAfterARestart_butRefusesTheTimeBetween() {
+        BackgroundBackup writer = startAndDepose(root);
+        BackgroundBackup leader = start(root, second, COPY);
+        long before = site.put(STORE, "as a follower");
+        site.run(writer, 1);
+        writer.finish();
+
+        site.clock.advance(20_000);
+        long between = site.clock.millis() - 10_000;
+        site.run(leader, 1);
+        site.put(STORE, "caught up");
+        first.term = 2;
+        BackgroundBackup restarted = start(root, first, STORE);
+        long after = site.put(STORE, "restarted");
+        restarted.finish();
+        leader.finish();
+
+        assertThat(leader.status().isStandingBy()).isTrue();
+        assertThat(leader.status().uploadedBytes()).isZero();
+        assertThat(bucket.objects.keySet()).filteredOn(name -> name.endsWith(".table")).hasSize(1);
+        assertThat(site.textAt(root.shard(0), before)).isEqualTo("as a follower");
+        assertThat(site.textAt(root.shard(0), after)).isEqualTo("restarted");
+        assertThatThrownBy(() -> site.textAt(root.shard(0), between))
+                .hasMessageContaining("do not cover");
+        assertThat(root.shard(0).list().spans())
+                .hasSize(2)
+                .noneMatch(
+                        span ->
+                                span.first().toEpochMilli() < between
+                                        && between < span.last().toEpochMilli());
+    }
+
+    @Test
+    void writer_thatWasBehindBetweenTwoRounds_refusesThatTime() {
+        BackgroundBackup writer = startAndDepose(root);
+        site.clock.advance(50_000);
+        long behind = site.clock.millis() - 20_000;
+        site.put(STORE, "caught up");
+        first.lapses++;
+
+        site.run(writer, 1);
+
+        assertThatThrownBy(() -> site.textAt(root.shard(0), behind))
+                .hasMessageContaining("do not cover");
+        writer.finish();
+    }
+
+    @Test
+    void writersOutdatedCopy_isRefusedByItsTerm() {
+        first.term = 5;
+        startAndDepose(root).finish();
+        first.term = 4;
+
+        BackgroundBackup outdated = root.asReplica(first).unstarted(COPY, Policy.DEFAULT);
+        site.run(outdated, 1);
+
+        assertThat(outdated.status().problem().orElseThrow()).contains("fenced off");
+        outdated.finish();
+    }
+
+    @Test
+    void writer_thatIsBehind_neitherCopiesNorClaimsTheTime() {
+        BackgroundBackup writer = startAndDepose(root);
+        first.staleness = Duration.ofSeconds(6);
+        long behind = site.clock.millis() + 30_000;
+        site.run(writer, 70);
+        site.put(STORE, "caught up");
+        assertThat(writer.status().lag()).isGreaterThan(Duration.ofSeconds(70));
+
+        first.staleness = Duration.ZERO;
+        site.run(writer, 2);
+
+        assertThat(writer.status().lag()).isLessThan(Duration.ofSeconds(2));
+        assertThat(site.textAt(root.shard(0), site.clock.millis() - 2_000)).isEqualTo("caught up");
+        assertThatThrownBy(() -> site.textAt(root.shard(0), behind))
+                .hasMessageContaining("do not cover");
+        writer.finish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leader_replacesAWriterThatIsLostOrSilent_whichThenStandsBy(boolean isKnownAsLost) {
+        BackgroundBackup writer = startAndDepose(root);
+        BackgroundBackup leader = start(root, second, COPY);
+        site.put(COPY, "new");
+
+        second.hasLostWriter = isKnownAsLost;
+        site.run(leader, isKnownAsLost ? 1 : 370);
+        site.put(STORE, "stale");
+        site.run(writer, 3);
+
+        assertThat(leader.status().hasBackup()).isTrue();
+        assertThat(writer.status().isStandingBy()).isTrue();
+        assertThat(writer.status().problem()).isEmpty();
+        writer.finish();
+        leader.finish();
+        assertThat(site.newestText(root.shard(0))).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void childOfASplit_copiesItsParentsChunks_andThenNeedsThemNoMore(boolean isEncrypted) {
+        BackupRepository to =
+                isEncrypted ? root.encrypted(new TinkCipher(List.of(new byte[32]))) : root;
+        startAndDepose(to).finish();
+        var child = new Node(1);
+        child.leads = true;
+
+        start(to, child, COPY).finish();
+        bucket.objects.keySet().removeIf(name -> name.startsWith("shards/0/"));
+
+        assertThat(bucket.requests).containsEntry("COPY", 1);
+        assertThat(to.shard(1).verify(NONE).problems()).isEmpty();
+        assertThat(site.newestText(to.shard(1))).isEqualTo("in a table");
+    }
+}
