@@ -21,6 +21,7 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.storage.StoreCommitter;
 import io.netty.channel.EventLoop;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -189,6 +190,12 @@ public final class LogKVServer implements AutoCloseable {
                                 node.statistics(),
                                 node.slowLog());
         http = port;
+        for (InetAddress other : options.ports().moreBinds()) {
+            listener.listenAlso(other);
+            if (port != null) {
+                port.listenAlso(other);
+            }
+        }
         Commands.declare(core, deployment);
         if (options.hasShutdownCommand()) {
             core.shutdown().enable(() -> ended.complete(true));

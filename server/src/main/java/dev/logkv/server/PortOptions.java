@@ -3,22 +3,30 @@ package dev.logkv.server;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.UnixSocket;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where a server listens. Null means not given, because a node of a cluster has other defaults.
  *
+ * @param bind the first address, which is a loopback address only if all are
  * @param httpHosts the host names that HTTP requests may use
  * @param ioThreads see {@link ServerOptions.Builder#ioThreads}
  */
 record PortOptions(
         @Nullable InetAddress bind,
+        List<InetAddress> moreBinds,
         @Nullable Integer port,
         @Nullable Integer httpPort,
         Set<String> httpHosts,
@@ -39,9 +47,42 @@ record PortOptions(
         }
     }
 
+    /**
+     * Orders addresses for binding, and drops those that another includes.
+     *
+     * @throws IllegalArgumentException if there is none, or more would be bound than is given
+     */
+    static List<InetAddress> toBind(List<InetAddress> given) {
+        if (given.isEmpty()) {
+            throw new IllegalArgumentException("there is no address to bind");
+        }
+        List<InetAddress> wildcards =
+                given.stream().filter(InetAddress::isAnyLocalAddress).toList();
+        boolean hasAllIpv4 = wildcards.stream().anyMatch(Inet4Address.class::isInstance);
+        for (InetAddress wildcard : wildcards) {
+            if (wildcard instanceof Inet6Address) { // the JDK cannot limit it to IPv6
+                if (!hasAllIpv4 && given.stream().anyMatch(Inet4Address.class::isInstance)) {
+                    throw new IllegalArgumentException(
+                            "the address :: includes all IPv4 addresses, so it cannot be bound beside a single one");
+                }
+                return List.of(wildcard);
+            }
+        }
+        return given.stream()
+                .filter(
+                        address ->
+                                !hasAllIpv4
+                                        || address.isAnyLocalAddress()
+                                        || address instanceof Inet6Address)
+                .distinct()
+                .sorted(Comparator.comparing(InetAddress::isLoopbackAddress))
+                .toList();
+    }
+
     PortOptions at(InetAddress newBind, int newPort) {
         return new PortOptions(
                 newBind,
+                moreBinds,
                 newPort,
                 httpPort,
                 httpHosts,
@@ -69,6 +110,11 @@ record PortOptions(
     /** Returns the values of the parameters of {@code CONFIG} that only these options determine. */
     Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
+        settings.put(
+                "bind",
+                Stream.concat(Stream.of(host()), moreBinds.stream())
+                        .map(InetAddress::getHostAddress)
+                        .collect(Collectors.joining(" ")));
         settings.put("tcp-backlog", Integer.toString(Listener.BACKLOG));
         settings.put("unixsocket", unixSocket == null ? "" : unixSocket.file().toString());
         settings.put(

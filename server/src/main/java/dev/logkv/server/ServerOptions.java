@@ -188,6 +188,7 @@ public final class ServerOptions {
     /** Collects the settings. Not thread-safe. */
     public static final class Builder {
         private @Nullable InetAddress bind;
+        private List<InetAddress> moreBinds = List.of();
         private @Nullable Integer port;
         private @Nullable Integer httpPort;
         private final Set<String> httpHosts = new HashSet<>();
@@ -239,7 +240,18 @@ public final class ServerOptions {
          * A node's default is the address of its {@linkplain #advertise host}.
          */
         public Builder bind(InetAddress address) {
-            bind = Objects.requireNonNull(address);
+            return bind(List.of(address));
+        }
+
+        /**
+         * Sets several addresses for the client and HTTP ports. The first that is not a loopback
+         * address counts as the server's {@linkplain #bind(InetAddress) address}, and also has a
+         * node's Raft port.
+         */
+        public Builder bind(List<InetAddress> addresses) {
+            List<InetAddress> all = PortOptions.toBind(addresses);
+            bind = all.getFirst();
+            moreBinds = all.subList(1, all.size());
             return this;
         }
 
@@ -688,6 +700,7 @@ public final class ServerOptions {
             return new ServerOptions(
                     new PortOptions(
                             bind,
+                            moreBinds,
                             port,
                             httpPort,
                             httpHosts,

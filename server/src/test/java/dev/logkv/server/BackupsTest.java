@@ -12,6 +12,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +78,30 @@ class BackupsTest {
             assertThat(page(server, "/metrics"))
                     .contains("logkv_server_backup_warnings 1", "logkv_server_backup_lag_seconds");
         }
+    }
+
+    @Test
+    void flush_isLoggedWithItsTime_unlessItIsRefused() {
+        Logger logger = Logger.getLogger("dev.logkv.server.type.generic.DatabaseCommands");
+        List<String> lines = new CopyOnWriteArrayList<>();
+        logger.setFilter(record -> !lines.add(record.getMessage()));
+        Instant time = Instant.parse("2027-01-31T10:15:07.250Z");
+        try (LogKV store = LogKV.inMemory();
+                var server =
+                        LogKVServer.start(
+                                store, ServerOptions.builder().port(0).clock(() -> time).build())) {
+            assertThatThrownBy(() -> server.execute("FLUSHALL", "NOW"))
+                    .hasMessageContaining("syntax");
+            server.execute("flushall");
+            server.execute("FLUSHDB");
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(lines).hasSize(2);
+        assertThat(lines.getFirst())
+                .contains("FLUSHALL at " + time, "--until 2027-01-31T10:15:06.250Z");
+        assertThat(lines.getLast()).startsWith("FLUSHDB of database 0 at " + time);
     }
 
     @Test

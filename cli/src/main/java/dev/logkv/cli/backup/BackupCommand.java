@@ -13,6 +13,7 @@ import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.QuietArgument;
+import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.cli.option.SizeConverter;
 import dev.logkv.cli.option.StoreDirectory;
 import java.nio.file.Path;
@@ -69,6 +70,8 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Mixin private BackupKeyArgument key;
 
+    @Mixin private SingleWriterArgument writer;
+
     @Option(
             names = "--keep",
             paramLabel = "N",
@@ -116,7 +119,7 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--follow already retains the log; omit --keep-log");
         }
         Path directory = store.existingDirectory();
-        Backup repository = key.open(location);
+        Backup repository = writer.applyTo(key.open(location));
         return NodeLayout.isNode(directory)
                 ? backUpNode(directory, repository)
                 : backUp(directory, repository);

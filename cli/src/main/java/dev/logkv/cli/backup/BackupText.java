@@ -3,6 +3,7 @@ package dev.logkv.cli.backup;
 import dev.logkv.Backup;
 import dev.logkv.cli.console.Humanize;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,7 +12,16 @@ import java.util.stream.Collectors;
 /** Messages that several backup commands print. */
 public final class BackupText {
 
+    /** A restore may end this long before its point, with a warning, if the log is lost there. */
+    public static final Duration LOSS_MAX = Duration.ofMinutes(1);
+
     private BackupText() {}
+
+    /** Returns a word as a shell needs it. */
+    static String quoted(Object word) {
+        String text = word.toString();
+        return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
 
     /**
      * Returns a warning that names the newest backup of each copy of the store, if the repository

@@ -88,7 +88,11 @@ public final class BackupsCommand implements Callable<Integer> {
                 exitCode = Math.max(exitCode, list(repository.shard(shard)));
             }
         }
-        for (String problem : ShardSurvey.problems(repository, shards)) {
+        List<String> problems = ShardSurvey.problems(repository, shards);
+        if (isCluster && !json && problems.isEmpty() && exitCode == ExitCodes.OK) {
+            printCluster(ShardSurvey.commonPeriods(repository, shards));
+        }
+        for (String problem : problems) {
             context.streams().say("incomplete: " + problem);
             if (verify) {
                 exitCode = ExitCodes.DAMAGE;
@@ -98,6 +102,25 @@ public final class BackupsCommand implements Callable<Integer> {
             context.streams().out().line("the verification of the cluster has failed; see above");
         }
         return exitCode;
+    }
+
+    private void printCluster(List<ShardSurvey.Period> periods) {
+        Output out = context.streams().out();
+        if (periods.isEmpty()) {
+            out.line(
+                    "the whole cluster: its shards have no point in time in common; each is restored to its newest state");
+        }
+        for (ShardSurvey.Period period : periods) {
+            out.line(
+                    "the whole cluster: any point in time from %s to %s"
+                            .formatted(period.first(), period.last()));
+        }
+        out.line(
+                "next: logkv restore %s DIR%s [--until TIME]"
+                        .formatted(
+                                BackupText.quoted(location.text()),
+                                key.isSet() ? " --backup-key-file FILE" : ""));
+        out.flush();
     }
 
     /** If the cluster still needs a skipped repository, its slots are reported as missing. */

@@ -1,9 +1,11 @@
 package dev.logkv.cli.backup;
 
 import dev.logkv.Backup;
+import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.NodeLayout;
+import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -139,32 +141,54 @@ public final class ClusterRestore {
         }
         NodeLayout.checkWritable(target);
         try {
-            delete(staging);
+            boolean isResumable = false;
             try {
-                Part first = restore(repository.shard(0), time);
-                parts.put(0, first);
-                for (int shard : repository.shards()) {
-                    if (shard > 0) {
-                        add(shard, first.state.cluster());
-                    }
-                }
-                for (int shard : foreign) {
-                    addEarlier(shard, first.state.cluster());
-                }
-                if (time == null) {
-                    warnOfOldShards();
-                }
-                for (int slot = firstMissingSlot();
-                        slot < ShardState.SLOTS;
-                        slot = firstMissingSlot()) {
-                    parts.put(freeNumber(), standIn(slot));
-                }
+                reopenStaging();
+                restoreParts();
                 return install();
+            } catch (LogKVException.Io outage) {
+                isResumable = repository.location().contains("://");
+                throw outage;
             } finally {
-                delete(staging);
+                if (!isResumable) {
+                    delete(staging);
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Each restore below then keeps what the one with its number has downloaded in an earlier run.
+     */
+    private void reopenStaging() throws IOException {
+        delete(staging.resolve("shards"));
+        if (Files.exists(staging)) {
+            try (Stream<Path> stores = Files.list(staging)) {
+                for (Path store : stores.toList()) {
+                    EngineTools.reopenRestore(store);
+                }
+            }
+        }
+    }
+
+    private void restoreParts() throws IOException {
+        Part first = restore(repository.shard(0), time);
+        parts.put(0, first);
+        for (int shard : repository.shards()) {
+            if (shard > 0) {
+                add(shard, first.state.cluster());
+            }
+        }
+        for (int shard : foreign) {
+            addEarlier(shard, first.state.cluster());
+        }
+        if (time == null) {
+            warnOfOldShards();
+        }
+        for (int slot = firstMissingSlot(); slot < ShardState.SLOTS; slot = firstMissingSlot()) {
+            parts.put(freeNumber(), standIn(slot));
         }
     }
 
@@ -193,7 +217,7 @@ public final class ClusterRestore {
             boolean isPruned =
                     source.list().backups().stream().noneMatch(backup -> backup.number() == 1);
             if (isPruned || lastUse(source, time).isAfter(Instant.MIN)) {
-                uncovered = "shard " + shard + ": " + e.getMessage();
+                uncovered = e.getMessage();
             }
         }
     }
@@ -233,9 +257,16 @@ public final class ClusterRestore {
 
     private Part restore(Backup source, @Nullable Instant until) {
         Path store = nextStore();
-        Backup.Restored restored =
-                until == null ? source.restore(store) : source.restoreUntil(store, until);
-        return new Part(source, restored, ShardState.of(store));
+        try {
+            Backup.Restored restored =
+                    until == null ? source.restore(store) : source.restoreUntil(store, until);
+            return new Part(source, restored, ShardState.of(store));
+        } catch (IllegalArgumentException e) {
+            // A replica's later timeline has the writes of a gap, but with the wrong times.
+            String reason =
+                    String.valueOf(e.getMessage()).replaceFirst("\\. The log of timeline .*", "");
+            throw new IllegalArgumentException(source.location() + ": " + reason, e);
+        }
     }
 
     private void warnOfOldShards() {

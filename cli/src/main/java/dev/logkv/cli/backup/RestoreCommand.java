@@ -33,8 +33,9 @@ import picocli.CommandLine.ParentCommand;
         header = "Restore a store from a backup, or to a point in time.",
         description = {
             "By default, the newest backup is restored. Every file is"
-                    + " verified as it is copied. If the command fails, TARGET is"
-                    + " unchanged. If it is interrupted, run it again.",
+                    + " verified as it is copied. If the command fails, TARGET has"
+                    + " no store. After an interruption or a long outage, run it again; it keeps"
+                    + " what it has downloaded.",
             "'logkv backups' lists the points in time that can be restored. A"
                     + " restored store continues on a new timeline, so one point in time can"
                     + " exist on several timelines. An ambiguous time, for example after a"
@@ -115,8 +116,14 @@ public final class RestoreCommand implements Callable<Integer> {
         if (line != null && (moment == null || moment.backup != null)) {
             throw CommandFailure.usage("--line needs --until or --sequence");
         }
-        Backup repository = key.open(location);
         Instant time = moment == null ? null : moment.time;
+        Backup repository =
+                time == null
+                        ? key.open(location)
+                        : key.open(location)
+                                .allowingLoss(
+                                        BackupText.LOSS_MAX,
+                                        warning -> context.streams().say("warning: " + warning));
         boolean isNumbered = line != null || (moment != null && time == null);
         List<Integer> shards = ClusterRestore.shardsOf(repository, time);
         if (shards.isEmpty()) {
@@ -131,6 +138,12 @@ public final class RestoreCommand implements Callable<Integer> {
             restoreCluster(repository, time);
         } else {
             restoreShards(repository, shards);
+        }
+        if (!shards.isEmpty() && !quiet.isSet()) {
+            context.streams()
+                    .say(
+                            "next, found a cluster from these shards: logkv serve %s --cluster-init"
+                                    .formatted(BackupText.quoted(target)));
         }
         return ExitCodes.OK;
     }

@@ -6,6 +6,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.cli.option.SizeConverter;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,9 +38,18 @@ final class BackupArguments {
             names = "--backup-every",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description =
-                    "Interval between backups of the tables; the log is copied every second. Default: 1h.")
+            description = "Interval between backups of the tables. Default: 1h.")
     private @Nullable Duration every;
+
+    @Option(
+            names = "--backup-interval",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Interval between copies of the log, up to 1m. A longer one costs fewer requests. Default: 1s.")
+    private @Nullable Duration interval;
+
+    @Mixin private SingleWriterArgument writer = new SingleWriterArgument();
 
     @Option(
             names = "--backup-keep-log",
@@ -71,12 +81,15 @@ final class BackupArguments {
                         || key.isSet()
                         || retention != null
                         || every != null
+                        || interval != null
+                        || writer.isSet()
                         || logBytesMax != null)) {
             throw CommandFailure.usage(
                     "--restore-if-empty and the --backup-* options need --backup");
         }
         if (location != null && repository == null) {
-            repository = adopts ? key.open(location).adopting() : key.open(location);
+            Backup opened = writer.applyTo(key.open(location));
+            repository = adopts ? opened.adopting() : opened;
         }
         return Optional.ofNullable(repository);
     }
@@ -86,6 +99,7 @@ final class BackupArguments {
         return new ContinuousBackup.Policy(
                 Objects.requireNonNullElse(retention, usual.retention()),
                 Objects.requireNonNullElse(every, usual.every()),
-                Objects.requireNonNullElse(logBytesMax, usual.logBytesMax()));
+                Objects.requireNonNullElse(logBytesMax, usual.logBytesMax()),
+                Objects.requireNonNullElse(interval, usual.interval()));
     }
 }

@@ -23,7 +23,7 @@ final class ServeArguments {
             names = "--bind",
             paramLabel = "ADDRESS",
             description =
-                    "Address to listen on; 0.0.0.0 for all. Any but a loopback address needs a"
+                    "Addresses to listen on, separated by commas; 0.0.0.0 for all of IPv4, or :: for all. Any but a loopback address needs a"
                             + " password for every user, or --tls-ca. Default: 127.0.0.1, or the"
                             + " advertised host of a node.")
     @Nullable String bind;

@@ -134,6 +134,11 @@ final class ServerRun {
                         "this directory belongs to a node that was removed from its cluster. Delete it; with an empty directory, the node can join again");
             } else {
                 reportStart(" as a node of a cluster", "on a majority before the reply");
+                if (given.node.founds) {
+                    ServerLog.info(
+                            "founded a cluster; restart this node without --cluster-init. Start each other node with an empty directory, as in: logkv serve DIR --join "
+                                    + memberAddress(server));
+                }
                 reportReady(server);
             }
             try {
@@ -164,6 +169,16 @@ final class ServerRun {
                                     "not stopped after " + NODE_STOP_SECONDS + " s; halting");
                             Runtime.getRuntime().halt(ExitCodes.UNUSABLE);
                         });
+    }
+
+    private String memberAddress(LogKVServer server) {
+        String host = given.node.host;
+        if (host == null) {
+            return format(server.address());
+        }
+        return host.matches("(\\[.*]|[^:]*):.*")
+                ? host.replaceFirst("@.*", "")
+                : host + ":" + server.address().getPort();
     }
 
     private void reportStart(String role, String fsyncTime) {
@@ -200,6 +215,7 @@ final class ServerRun {
         ServerLog.info(
                 "ready for Redis clients on %s (%s)"
                         .formatted(format(server.address()), settings.protection()));
+        ServiceManager.announceReady();
     }
 
     /** Fails if an address cannot be bound, so that no empty store is left behind. */

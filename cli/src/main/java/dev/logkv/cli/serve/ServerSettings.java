@@ -10,8 +10,8 @@ import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -57,7 +57,8 @@ record ServerSettings(
             Streams streams,
             Consumer<String> warnings)
             throws IOException {
-        InetAddress bind = given.bind == null ? null : resolve(given.bind);
+        List<InetAddress> binds = given.bind == null ? List.of() : BindAddresses.parse(given.bind);
+        InetAddress bind = binds.isEmpty() ? null : binds.getFirst();
         String password =
                 given.passwordFile == null
                         ? given.password
@@ -80,7 +81,7 @@ record ServerSettings(
         OptionValue.pass("--verify-reads", given.verifyReads, options::verifyReads);
         OptionValue.pass("--scrub-rate", given.scrubBytesPerSecond, options::scrubBytesPerSecond);
         if (bind != null) {
-            options.bind(bind);
+            OptionValue.pass("--bind", binds, addresses -> options.bind(addresses));
         }
         if (given.port != null) {
             options.port(NumberOption.checkedPort("--port", given.port, 0));
@@ -235,17 +236,5 @@ record ServerSettings(
                         && unix.getMaxFileDescriptorCount() > 0
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-    }
-
-    private static InetAddress resolve(String name) {
-        try {
-            if (!name.isBlank()) {
-                return InetAddress.getAllByName(name)[0];
-            }
-        } catch (UnknownHostException _) {
-            // reported below
-        }
-        throw CommandFailure.usage(
-                "--bind '" + name + "' is neither an IP address nor a known host name");
     }
 }

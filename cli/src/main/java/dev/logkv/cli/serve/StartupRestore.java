@@ -34,7 +34,9 @@ final class StartupRestore implements ProgressListener {
                             + " is left from an attempt to join a cluster; restore into an empty directory");
         }
         NodeLayout.checkWritable(directory);
-        Backup repository = given.withProgress(new StartupRestore());
+        Backup repository =
+                given.withProgress(new StartupRestore())
+                        .allowingLoss(BackupText.LOSS_MAX, ServerLog::warn);
         // A restart with a store must not depend on the repository.
         boolean hasStore = DiskStores.holdsFinishedStore(directory);
         if (!hasStore

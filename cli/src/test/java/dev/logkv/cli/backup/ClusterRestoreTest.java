@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -153,6 +154,40 @@ class ClusterRestoreTest {
                                         keys)
                                 .exitCode())
                 .isZero();
+    }
+
+    @Test
+    void restoredCluster_isNeverOpenedAsAnEmptyStore_andEachStepNamesTheNext() {
+        backUp(1, 0, 0, 8_191);
+        backUp(1, 1, 8_192, 16_383);
+        Path target = root.resolve("target");
+        assertThat(Cli.run("backups", root.resolve("backups")).out())
+                .contains("no point in time in common");
+        backUp(1, 0, 0, 8_191);
+
+        assertThat(Cli.run("backups", root.resolve("backups")).out())
+                .contains("the whole cluster: any point in time from", "next: logkv restore");
+        assertThat(Cli.run("restore", root.resolve("backups"), target, "--until=2020-01-01").err())
+                .contains(Path.of("shards", "0") + ": the backups do not cover");
+        assertThat(restore("target").err()).contains("logkv serve", "--cluster-init");
+        assertThatThrownBy(() -> LogKV.open(target)).hasMessageContaining("--cluster-init");
+        assertThat(target.toFile().list()).containsExactly("shards");
+    }
+
+    @Test
+    void intersection_hasOnlyTheTimesOfBoth_andJoinsOverlappingTimelines() {
+        List<Backup.Span> spans = List.of(span(25, 40), span(0, 10), span(8, 15));
+
+        assertThat(ShardSurvey.intersection(List.of(period(5, 30), period(50, 60)), spans))
+                .containsExactly(period(5, 15), period(25, 30));
+    }
+
+    private static Backup.Span span(int first, int last) {
+        return new Backup.Span(1, 0, Instant.ofEpochSecond(first), 0, Instant.ofEpochSecond(last));
+    }
+
+    private static ShardSurvey.Period period(int first, int last) {
+        return new ShardSurvey.Period(Instant.ofEpochSecond(first), Instant.ofEpochSecond(last));
     }
 
     @Test

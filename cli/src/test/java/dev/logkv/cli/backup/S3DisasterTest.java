@@ -152,7 +152,8 @@ class S3DisasterTest {
             destroy(leader);
             Server[] survivors =
                     Stream.of(nodes).filter(node -> node != leader).toArray(Server[]::new);
-            writes.awaitMore(10_000);
+            awaitBackups(2, survivors);
+            writes.awaitMore(5_000);
             killed = destroy(survivors);
         }
         assertThat(logkv("backups", URL, "--verify")).contains("shard 1", "timeline 2");

@@ -19,12 +19,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/**
- * SeaweedFS as an S3 server on loopback, and processes that can reach only that one. Closing ends
- * them all.
- */
+/** An S3 server on loopback, and processes that can reach only that one. Closing ends them all. */
 final class S3Site implements AutoCloseable {
     static final String BUCKET = "s3://backups";
+
+    // In the form that Garage requires.
+    private static final String KEY_ID = "GK" + "1".repeat(24);
+    private static final String SECRET = "2".repeat(64);
+
+    /** The servers. Garage ignores conditional writes. */
+    enum Kind {
+        SEAWEEDFS,
+        MINIO,
+        GARAGE
+    }
 
     private final Path root;
     private final int port = freePort();
@@ -32,31 +40,24 @@ final class S3Site implements AutoCloseable {
     private final Process server;
 
     S3Site(Path root) throws Exception {
+        this(root, Kind.SEAWEEDFS);
+    }
+
+    S3Site(Path root, Kind kind) throws Exception {
         this.root = root;
         Files.writeString(keyFile(), "5e".repeat(32));
-
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "weed",
-                                "server",
-                                "-s3",
-                                "-dir=" + Files.createDirectory(data()),
-                                "-ip=127.0.0.1",
-                                "-ip.bind=127.0.0.1",
-                                "-master.telemetry=false",
-                                "-master.peers=none",
-                                "-master.volumeSizeLimitMB=4000",
-                                "-volume.max=100",
-                                "-s3.port.iceberg=0",
-                                "-s3.localSocket=" + root.resolve("s3.sock"),
-                                "-filer.localSocket=" + root.resolve("filer.sock")));
-        for (String part : List.of("master", "volume", "filer", "s3")) {
-            command.add("-" + part + ".port=" + (part.equals("s3") ? port : freePort()));
-            command.add("-" + part + ".port.grpc=" + freePort());
-        }
-        server = start(command);
+        Files.createDirectory(data());
+        server =
+                start(
+                        switch (kind) {
+                            case SEAWEEDFS -> seaweedFs();
+                            case MINIO -> minio();
+                            case GARAGE -> garage();
+                        });
         try {
+            if (kind == Kind.GARAGE) {
+                setUpGarage();
+            }
             await(
                     "the bucket",
                     () ->
@@ -72,6 +73,74 @@ final class S3Site implements AutoCloseable {
             close();
             throw failure;
         }
+    }
+
+    private List<String> seaweedFs() throws IOException {
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                "weed",
+                                "server",
+                                "-s3",
+                                "-dir=" + data(),
+                                "-ip=127.0.0.1",
+                                "-ip.bind=127.0.0.1",
+                                "-master.telemetry=false",
+                                "-master.peers=none",
+                                "-master.volumeSizeLimitMB=4000",
+                                "-volume.max=100",
+                                "-s3.port.iceberg=0",
+                                "-s3.localSocket=" + root.resolve("s3.sock"),
+                                "-filer.localSocket=" + root.resolve("filer.sock")));
+        for (String part : List.of("master", "volume", "filer", "s3")) {
+            command.add("-" + part + ".port=" + (part.equals("s3") ? port : freePort()));
+            command.add("-" + part + ".port.grpc=" + freePort());
+        }
+        return command;
+    }
+
+    private List<String> minio() {
+        return List.of(
+                "env",
+                "MINIO_ROOT_USER=" + KEY_ID,
+                "MINIO_ROOT_PASSWORD=" + SECRET,
+                "MINIO_BROWSER=off",
+                "MINIO_UPDATE=off",
+                "minio",
+                "server",
+                "--address=127.0.0.1:" + port,
+                data().toString());
+    }
+
+    private List<String> garage() throws IOException {
+        Files.writeString(
+                root.resolve("garage.toml"),
+                """
+                metadata_dir = "%1$s/meta"
+                data_dir = "%1$s/data"
+                replication_factor = 1
+                rpc_bind_addr = "127.0.0.1:%2$s"
+                rpc_public_addr = "127.0.0.1:%2$s"
+                rpc_secret = "%3$s"
+                [s3_api]
+                s3_region = "us-east-1"
+                api_bind_addr = "127.0.0.1:%4$s"
+                """
+                        .formatted(data(), freePort(), SECRET, port));
+        return garage("server");
+    }
+
+    private static List<String> garage(String arguments) {
+        return List.of(("garage -c garage.toml " + arguments).split(" "));
+    }
+
+    private void setUpGarage() throws Exception {
+        await("Garage", () -> start(garage("status")).waitFor() == 0);
+        String node = run(garage("node id --quiet")).substring(0, 16);
+        run(garage("layout assign -z zone -c 10G " + node));
+        run(garage("layout apply --version 1"));
+        run(garage("key import --yes " + KEY_ID + " " + SECRET));
+        run(garage("key allow --create-bucket " + KEY_ID));
     }
 
     /** The ports that were handed out, and may not be bound yet. */
@@ -100,7 +169,7 @@ final class S3Site implements AutoCloseable {
 
     /** Returns the directory in which the server keeps all objects. */
     Path data() {
-        return root.resolve("weed");
+        return root.resolve("server");
     }
 
     /** Freezes or thaws the server, so that requests hang. */
@@ -158,22 +227,22 @@ final class S3Site implements AutoCloseable {
                         "AWS_ENDPOINT_URL",
                         endpoint,
                         "AWS_ACCESS_KEY_ID",
-                        "test",
+                        KEY_ID,
                         "AWS_SECRET_ACCESS_KEY",
-                        "test-secret",
+                        SECRET,
                         "AWS_EC2_METADATA_DISABLED",
                         "true"));
         Map.of(
                         "TYPE",
                         "s3",
                         "PROVIDER",
-                        "SeaweedFS",
+                        "Other",
                         "ENDPOINT",
                         endpoint,
                         "ACCESS_KEY_ID",
-                        "test",
+                        KEY_ID,
                         "SECRET_ACCESS_KEY",
-                        "test-secret")
+                        SECRET)
                 .forEach((name, value) -> variables.put("RCLONE_CONFIG_S3_" + name, value));
         Process process = builder.start();
         processes.add(process);

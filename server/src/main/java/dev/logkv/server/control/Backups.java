@@ -11,6 +11,7 @@ import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,15 +29,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The continuous backups of a server: that of its store, or one for each shard that the node leads.
- * A thread compares them with the topology, so elections, splits and replaced stores need no case
- * of their own. Thread-safe.
+ * The continuous backups of a server: that of its store, or one for each replica, which {@linkplain
+ * BackupDuty takes turns} with the others. A thread compares them with the topology, so elections,
+ * splits and replaced stores need no case of their own. Thread-safe.
  */
 public final class Backups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backups.class.getName());
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The usual lag is a few seconds. */
+    /** The usual lag is a few seconds, besides the interval of the copies. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
 
     /** Where and how to back up. */
@@ -60,7 +62,10 @@ public final class Backups implements AutoCloseable {
             List<String> warnings) {}
 
     /** What a backup is for; it is restarted if any of this changes. */
-    private record Duty(LogKV store, int shard, long term, SlotRange slots) {}
+    private record Source(LogKV store, int shard, SlotRange slots) {}
+
+    /** A backup, with its duty if it is a replica's. */
+    private record Running(ContinuousBackup backup, @Nullable BackupDuty duty) {}
 
     private final @Nullable Target target;
     private final Stores stores;
@@ -70,7 +75,7 @@ public final class Backups implements AutoCloseable {
     private volatile boolean isClosed;
 
     // Guarded by this.
-    private final Map<Duty, ContinuousBackup> running = new HashMap<>();
+    private final Map<Source, Running> running = new HashMap<>();
     private final Map<Integer, Long> firstSeenNanos = new HashMap<>();
     private int waiting;
     private long earlierBytes;
@@ -80,7 +85,7 @@ public final class Backups implements AutoCloseable {
     // The thread holds this lock for as long as it runs. It guards the fields below.
     private final ReentrantLock watching = new ReentrantLock();
     private final Map<Integer, CompletableFuture<Void>> stopping = new HashMap<>();
-    private final Set<Replica> withoutHold = new HashSet<>();
+    private int firstShards;
 
     /**
      * Prepares the backups.
@@ -108,8 +113,8 @@ public final class Backups implements AutoCloseable {
             thread.start();
         } else {
             add(
-                    new Duty(store, 0, 0, SlotRange.ALL),
-                    target.repository.start(directory(store), target.policy));
+                    new Source(store, 0, SlotRange.ALL),
+                    new Running(target.repository.start(directory(store), target.policy), null));
         }
     }
 
@@ -118,22 +123,32 @@ public final class Backups implements AutoCloseable {
         if (target == null) {
             return Optional.empty();
         }
-        List<ContinuousBackup.Status> all =
-                running.values().stream().map(ContinuousBackup::status).toList();
-        Duration lag =
-                running.entrySet().stream()
-                        .map(each -> lag(each.getKey(), each.getValue().status()))
-                        .max(Duration::compareTo)
-                        .orElse(Duration.ZERO);
-        long pending = waiting + all.stream().filter(status -> !status.hasBackup()).count();
+        List<ContinuousBackup.Status> all = new ArrayList<>();
+        Duration lag = Duration.ZERO;
+        int active = 0;
+        long pending = waiting;
+        for (Map.Entry<Source, Running> each : running.entrySet()) {
+            ContinuousBackup.Status status = each.getValue().backup.status();
+            BackupDuty duty = each.getValue().duty;
+            all.add(status);
+            Optional<Duration> behind = Optional.of(Duration.ZERO);
+            if (!status.isStandingBy()) {
+                active++;
+                behind = Optional.of(lag(each.getKey(), status));
+                pending += status.hasBackup() ? 0 : 1;
+            } else if (duty != null
+                    && duty.leads()) { // a writer that is down cannot report its lag
+                behind = duty.writersLag();
+                pending += behind.isPresent() ? 0 : 1;
+            }
+            lag = Collections.max(List.of(lag, behind.orElse(Duration.ZERO)));
+        }
         List<String> warnings =
-                Stream.concat(
+                oneLine(
+                        Stream.concat(
                                 Stream.ofNullable(startProblem),
-                                all.stream().flatMap(status -> status.problem().stream()))
-                        .map(text -> text.replaceAll("\\p{Cntrl}", " "))
-                        .sorted()
-                        .toList();
-        if (warnings.isEmpty() && lag.compareTo(LAG_MAX) > 0) {
+                                all.stream().flatMap(status -> status.problem().stream())));
+        if (warnings.isEmpty() && lag.compareTo(LAG_MAX.plus(target.policy.interval())) > 0) {
             warnings =
                     List.of(
                             (pending > 0
@@ -145,7 +160,7 @@ public final class Backups implements AutoCloseable {
         return Optional.of(
                 new Summary(
                         target.repository.location(),
-                        all.size(),
+                        active,
                         pending,
                         lag.toMillis() / 1e3,
                         earlierBytes
@@ -158,12 +173,26 @@ public final class Backups implements AutoCloseable {
     }
 
     /** What happened before this node had the shard, such as a restore, does not count. */
-    private Duration lag(Duty duty, ContinuousBackup.Status status) {
-        Long seen = firstSeenNanos.get(duty.shard);
+    private Duration lag(Source source, ContinuousBackup.Status status) {
+        Long seen = firstSeenNanos.get(source.shard);
         return seen == null
                 ? status.lag()
                 : Collections.min(
                         List.of(status.lag(), Duration.ofNanos(System.nanoTime() - seen)));
+    }
+
+    /** Returns what is wrong although the newest state can be restored, or "". */
+    private synchronized String notice() {
+        return oneLine(
+                        running.values().stream()
+                                .flatMap(each -> each.backup.status().warning().stream()))
+                .stream()
+                .findFirst()
+                .orElse("");
+    }
+
+    private static List<String> oneLine(Stream<String> texts) {
+        return texts.map(text -> text.replaceAll("\\p{Cntrl}", " ")).sorted().toList();
     }
 
     void writeInfo(Report report) {
@@ -186,6 +215,7 @@ public final class Backups implements AutoCloseable {
                                     summary.warnings.isEmpty()
                                             ? ""
                                             : summary.warnings.getFirst().replace('=', ' '));
+                            report.add("backup_warning", notice().replace('=', ' '));
                         });
     }
 
@@ -196,7 +226,7 @@ public final class Backups implements AutoCloseable {
         LockSupport.unpark(thread);
         watching.lock();
         try {
-            duties().forEach(this::stop);
+            sources().forEach(this::stop);
             stopping.values().forEach(CompletableFuture::join);
         } finally {
             watching.unlock();
@@ -217,80 +247,100 @@ public final class Backups implements AutoCloseable {
     }
 
     private void reconcile(Target to, Topology topology) {
-        List<Replica> replicas = stores.replicas();
+        firstShards = firstShards == 0 ? topology.shards().size() : firstShards;
+        List<Replica> replicas =
+                stores.replicas().stream()
+                        .filter(replica -> replica.shard() < topology.shards().size())
+                        .toList();
         noteShards(replicas);
-        withoutHold.retainAll(replicas);
         stopping.values().removeIf(CompletableFuture::isDone);
-        Set<Duty> obsolete = duties();
+        Set<Source> obsolete = sources();
         String problem = null;
         for (Replica replica : replicas) {
-            String leader =
-                    topology.shards().stream()
-                            .filter(shard -> shard.index() == replica.shard())
-                            .findAny()
-                            .map(Topology.Shard::leader)
-                            .orElse(null);
-            var duty =
-                    new Duty(
+            var source =
+                    new Source(
                             replica.store(),
                             replica.shard(),
-                            replica.appliedTerm(),
                             Objects.requireNonNullElse(replica.slots(), SlotRange.ALL));
-            boolean leads = topology.self().equals(leader);
-            boolean isBusy =
-                    stopping.containsKey(duty.shard)
-                            || obsolete.stream().anyMatch(other -> other.shard == duty.shard);
             try {
-                if (leads && isBusy) {
-                    obsolete.remove(duty);
-                } else if (leads) {
-                    withoutHold.remove(replica);
+                if (stopping.containsKey(source.shard)
+                        || obsolete.stream().anyMatch(other -> other.shard == source.shard)) {
+                    obsolete.remove(source);
+                } else {
+                    var duty =
+                            new BackupDuty(
+                                    source.shard,
+                                    replica::appliedTerm,
+                                    source.slots,
+                                    parent(source, topology),
+                                    topology,
+                                    System::nanoTime);
+                    observe(duty, topology);
                     add(
-                            duty,
-                            to.repository.startAsLeader(
-                                    directory(duty.store),
-                                    to.policy,
-                                    new ContinuousBackup.Leader(
-                                            topology.clusterId(),
-                                            duty.shard,
-                                            duty.term,
-                                            duty.slots.first(),
-                                            duty.slots.last())));
-                } else if (leader != null && !isBusy && !withoutHold.contains(replica)) {
-                    to.repository.shard(duty.shard).keepLog(directory(duty.store), 0);
-                    withoutHold.add(replica);
+                            source,
+                            new Running(
+                                    to.repository.startAsReplica(
+                                            directory(source.store), to.policy, duty),
+                                    duty));
                 }
             } catch (RuntimeException e) {
                 if (stores.replicas()
                         .contains(replica)) { // otherwise its store has just been closed
-                    problem = "cannot back up shard " + duty.shard + ": " + e.getMessage();
+                    problem = "cannot back up shard " + source.shard + ": " + e.getMessage();
                 }
             }
         }
-        countWaiting(topology, obsolete);
         obsolete.forEach(this::stop);
+        observeAll(topology);
         if (replaceProblem(problem)) {
             LOG.log(Level.WARNING, problem);
         }
+    }
+
+    /** A split gives the upper half of a shard's slots to a new shard. */
+    private OptionalInt parent(Source source, Topology topology) {
+        return topology.shards().stream()
+                .filter(
+                        shard ->
+                                source.shard >= firstShards
+                                        && shard.lastSlot() + 1 == source.slots.first())
+                .mapToInt(Topology.Shard::index)
+                .findAny();
     }
 
     private synchronized void noteShards(List<Replica> replicas) {
         replicas.forEach(replica -> firstSeenNanos.putIfAbsent(replica.shard(), System.nanoTime()));
     }
 
-    /** Counts the shards that neither another leader nor this node backs up. */
-    private synchronized void countWaiting(Topology topology, Set<Duty> obsolete) {
+    /** Also counts the shards that have no leader, or whose backup this leader has yet to start. */
+    private synchronized void observeAll(Topology topology) {
+        for (Running each : running.values()) {
+            if (each.duty != null) {
+                observe(each.duty, topology);
+            }
+        }
         waiting = 0;
         for (Topology.Shard shard : topology.shards()) {
-            if ((shard.leader() == null || topology.self().equals(shard.leader()))
-                    && running.keySet().stream()
-                            .noneMatch(
-                                    duty ->
-                                            duty.shard == shard.index()
-                                                    && !obsolete.contains(duty))) {
+            if (shard.leader() == null
+                    || (topology.self().equals(shard.leader())
+                            && running.keySet().stream()
+                                    .noneMatch(source -> source.shard == shard.index()))) {
                 waiting++;
             }
         }
+    }
+
+    private synchronized void observe(BackupDuty duty, Topology topology) {
+        duty.observe(
+                topology,
+                running.entrySet().stream()
+                        .anyMatch(
+                                each ->
+                                        duty.parent().orElse(-1) == each.getKey().shard
+                                                && !each.getValue()
+                                                        .backup
+                                                        .status()
+                                                        .isStandingBy()));
     }
 
     /** Returns whether there is a new problem. */
@@ -300,20 +350,20 @@ public final class Backups implements AutoCloseable {
         return isNew;
     }
 
-    private synchronized Set<Duty> duties() {
+    private synchronized Set<Source> sources() {
         return new HashSet<>(running.keySet());
     }
 
-    private synchronized void add(Duty duty, ContinuousBackup backup) {
-        running.put(duty, backup);
+    private synchronized void add(Source source, Running backup) {
+        running.put(source, backup);
     }
 
-    private synchronized void stop(Duty duty) {
-        ContinuousBackup backup = Objects.requireNonNull(running.remove(duty));
+    private synchronized void stop(Source source) {
+        ContinuousBackup backup = Objects.requireNonNull(running.remove(source)).backup;
         earlierBytes += backup.status().uploadedBytes();
         earlierFailures += backup.status().failures();
         stopping.put(
-                duty.shard,
+                source.shard,
                 CompletableFuture.runAsync(
                         backup::close,
                         Thread.ofPlatform().daemon().name("logkv-backup-stop")::start));

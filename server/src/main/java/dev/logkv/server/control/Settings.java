@@ -181,10 +181,6 @@ public final class Settings {
                         () -> Integer.toString(deployment.address().get().getPort()),
                         IMMUTABLE),
                 Setting.fixed(
-                        "bind",
-                        () -> deployment.address().get().getAddress().getHostAddress(),
-                        IMMUTABLE),
-                Setting.fixed(
                         "appendonly", () -> "yes", "the write-ahead log cannot be turned off"),
                 Setting.fixed(
                         "appendfsync",

@@ -14,6 +14,8 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.TreeSet;
@@ -101,6 +103,11 @@ public final class HttpPort implements AutoCloseable {
             EventLoops.stop(loop);
             throw e;
         }
+    }
+
+    /** See {@link Listener#listenAlso(InetAddress)}. */
+    public void listenAlso(InetAddress other) {
+        listener.listenAlso(other);
     }
 
     /** Starts to answer requests, and to watch the event loop that runs the commands. */

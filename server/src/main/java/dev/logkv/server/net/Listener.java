@@ -19,6 +19,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.spi.SelectorProvider;
@@ -30,8 +31,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listening TCP socket, perhaps a Unix socket too, and their connections. Not for use on its
- * event loop.
+ * The listening sockets of a TCP port, perhaps a Unix socket too, and their connections. Not for
+ * use on its event loop.
  */
 public final class Listener {
 
@@ -92,18 +93,31 @@ public final class Listener {
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)
                         .childHandler(initializer);
+        this.address = bind(address);
+        this.connections = accepted;
+    }
+
+    /**
+     * Binds the same port on another address too, before {@link #startAccepting}.
+     *
+     * @throws UncheckedIOException if it cannot be bound
+     */
+    public void listenAlso(InetAddress other) {
+        bind(new InetSocketAddress(other, address.getPort()));
+    }
+
+    private InetSocketAddress bind(InetSocketAddress wanted) {
         ChannelFuture bound =
                 bootstrap
                         .clone()
-                        .channelFactory(socketsFor(address))
-                        .bind(address)
+                        .channelFactory(socketsFor(wanted))
+                        .bind(wanted)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw cannotListen(format(address), bound.cause());
+            throw cannotListen(format(wanted), bound.cause());
         }
         sockets.add(bound.channel());
-        this.address = (InetSocketAddress) bound.channel().localAddress();
-        this.connections = accepted;
+        return (InetSocketAddress) bound.channel().localAddress();
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
+import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -102,6 +103,16 @@ final class DatabaseCommands {
         for (int index = first; index < first + count; index++) {
             call.keyspace().database(index).flush();
         }
+        String name =
+                call.keyword(0).equals("FLUSHALL") ? "FLUSHALL" : "FLUSHDB of database " + first;
+        Instant time = Instant.ofEpochMilli(call.now());
+        call.defer(
+                () ->
+                        System.getLogger(DatabaseCommands.class.getName())
+                                .log(
+                                        System.Logger.Level.INFO,
+                                        "%s at %s; a backup has the keys until then, as for 'logkv restore --until %s'"
+                                                .formatted(name, time, time.minusSeconds(1))));
         call.reply().ok();
     }
 
