@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import signal
+import socket
 import time
 from pathlib import Path
 
@@ -42,6 +43,17 @@ def unpack_serve_and_set():
     assert redis("set", "btc", "4411.99") == "OK"
     print(f"from the archive to the first reply: {time.monotonic() - begun:.1f} s")
     assert stop(server) == 0
+
+
+def service_manager_is_told_once_the_port_answers():
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
+        manager.bind("\0logkv-notify")
+        manager.settimeout(60)
+        server = serve("notify", *inside("env", "NOTIFY_SOCKET=@logkv-notify", "logkv", "serve", "first"))
+        assert manager.recv(100) == b"READY=1"
+    assert redis("get", "btc") == "4411.99"
+    assert stop(server) == 0
+    assert not re.search("restricted|service manager", log("notify")), log("notify")
 
 
 def manual_and_licences():
@@ -129,6 +141,7 @@ def no_command_was_left_out():
     assert listed == commands_run, listed ^ commands_run
 
 
-main(prepare, unpack_serve_and_set, manual_and_licences, commands_on_a_store, shell_with_and_without_a_terminal,
+main(prepare, unpack_serve_and_set, service_manager_is_told_once_the_port_answers, manual_and_licences,
+     commands_on_a_store, shell_with_and_without_a_terminal,
      imports_in_other_charsets, node_with_scripts_and_migrate_over_tls, encrypted_backups_in_s3, flight_recorder,
      demos, no_command_was_left_out)

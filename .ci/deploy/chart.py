@@ -21,6 +21,7 @@ VALUES = {
     "tls": {"secret": "tls"},
     "backup": {"repository": "s3://backups/cluster", "keySecret": "backup-key", "environmentSecret": "s3"},
     "monitoring": {"dashboard": True},
+    "minReadySeconds": 1,
     "env": [{"name": "LOGKV_JAVA_OPTIONS", "value": "-Xmx256m -XX:TieredStopAtLevel=1"}],
 }
 SECOND = "backup.repository=s3://backups/second,tls.verifyClients=true"

@@ -59,7 +59,8 @@ def start_control_plane():
     for number, zone in enumerate("aaabbc"):
         name = f"machine{number}"
         change("/api/v1/nodes", "POST", {
-            "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, "topology.kubernetes.io/zone": f"zone-{zone}"}},
+            "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, "kubernetes.io/arch": "amd64",
+                                                  "topology.kubernetes.io/zone": f"zone-{zone}"}},
             "status": {"capacity": {"cpu": "8", "memory": "32Gi", "pods": "10"}}})
     for number in range(20):
         change("/api/v1/persistentvolumes", "POST", {

@@ -19,11 +19,11 @@ def prepare():
     make_certificate()
 
 
-def commands(**variables):
+def commands(user=None, data="data", **variables):
     """Returns the image's default command and its health check."""
     image = image_settings()
-    container = Container(image["User"], image_variables() | variables,
-                          {"/data": "data", "/tmp": shared_directory("tmp"), "/tls": "tls"})
+    container = Container(user or image["User"], image_variables() | variables,
+                          {"/data": data, "/tmp": shared_directory("tmp"), "/tls": "tls"})
     return container(*image["Entrypoint"], *image["Cmd"]), container(*image["Healthcheck"]["Test"][1:])
 
 
@@ -60,5 +60,15 @@ def restart_with_a_password_file_and_mutual_tls():
     assert stop(server) == 0
 
 
+def any_user_id_and_ipv6():
+    run("cp", "-a", "root/data", "other")
+    command, health = commands("12345:54321", "other", LOGKV_PASSWORD=PASSWORD)
+    server = serve("other", *command)
+    run(*health)
+    expect("NOAUTH", run("redis-cli", "-h", "::1", "ping"))
+    assert Path("other/store").stat().st_uid == 12345
+    assert stop(server) == 0
+
+
 main(prepare, no_start_without_a_password, compose_service_as_a_normal_user,
-     restart_with_a_password_file_and_mutual_tls)
+     restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6)

@@ -7,6 +7,8 @@ image:
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
+  # That of the archive from which you have built the image. Pods run only on such machines; "" allows any.
+  architecture: amd64
 
 # Further arguments of 'logkv serve', such as [--scripts, --compression=lz4].
 args: []
@@ -44,6 +46,8 @@ backup:
   keySecret: ""
   # Its keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL.
   environmentSecret: ""
+  # With the key "ca.crt", if a private authority has issued the certificate of the S3 server.
+  caSecret: ""
 
 # Runs only the first pod, and fills its empty volume from a backup, with the Secrets of 'backup'.
 restore:
@@ -78,6 +82,9 @@ service:
 
 # Refuses upgrades that could cost a cluster its majority.
 checkUpgrades: true
+
+# A rolling update of a cluster waits this long after each pod, so that name caches have its new address before the next one stops.
+minReadySeconds: 35
 
 # Part of each node's address, so it cannot change later.
 dnsDomain: cluster.local

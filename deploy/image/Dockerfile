@@ -8,7 +8,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 logkv \
     && useradd --uid 10001 --gid logkv --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin logkv \
-    && install -d -o logkv -g logkv -m 750 /data \
+    && install -d -o logkv -g logkv -m 1777 /data \
     && ln -s /opt/logkv/bin/logkv /usr/local/bin/logkv
 
 COPY runtime /opt/logkv/runtime
@@ -21,11 +21,12 @@ COPY --chmod=755 deploy/image/health.sh /usr/local/bin/logkv-health
 LABEL org.opencontainers.image.title=LogKV \
     org.opencontainers.image.description="A persistent key-value store for Redis clients"
 
-# The store is below the mount point, where a new volume may have a lost+found.
+# The store is below the mount point, where a new volume may have a lost+found, and any user id can create it.
+# The server binds IPv6 too, if the kernel has it.
 ENV PATH=/usr/local/bin:/usr/bin:/bin:/opt/logkv/runtime/bin \
     LANG=C.UTF-8 \
     LOGKV_DIR=/data/store \
-    LOGKV_BIND=0.0.0.0 \
+    LOGKV_BIND=0.0.0.0,-:: \
     LOGKV_HTTP_PORT=9121
 
 # Numeric, so that Kubernetes can verify runAsNonRoot.

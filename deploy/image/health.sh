@@ -4,10 +4,12 @@
 set -eu
 path=/health${1:+/$1}
 
-case ${LOGKV_BIND:-0.0.0.0} in
-0.0.0.0 | ::) host=127.0.0.1 ;;
-*:*) host=[$LOGKV_BIND] ;;
-*) host=$LOGKV_BIND ;;
+host=${LOGKV_BIND:-0.0.0.0}
+host=${host%%[, ]*}
+host=${host#-}
+case $host in
+0.0.0.0 | :: | '*' | '::*') host=127.0.0.1 ;;
+*:*) host=[$host] ;;
 esac
 
 password=$(printf %s "${LOGKV_PASSWORD:-}" | tr -d '\r\n')

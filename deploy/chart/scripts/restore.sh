@@ -7,8 +7,12 @@ if [ -e "$LOGKV_DIR" ]; then
     exit 2
 fi
 
-rm -rf /data/restoring
-logkv restore "$@" /data/restoring
+# An interrupted restore resumes. A finished one is refused as not empty, with exit code 2, and is repeated.
+logkv restore "$@" /data/restoring || {
+    status=$?
+    [ $status != 2 ] || rm -rf /data/restoring
+    exit $status
+}
 printf '%s\n' "$*" >/data/restored
 sync /data/restored /data
 mv /data/restoring "$LOGKV_DIR"

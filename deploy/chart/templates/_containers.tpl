@@ -40,6 +40,9 @@ env:
   {{- if .Values.tls.verifyClients }}
   - {name: LOGKV_TLS_CA, value: /etc/logkv/tls/ca.crt}
   {{- end }}
+  {{- if .Values.backup.caSecret }}
+  - {name: AWS_CA_BUNDLE, value: /etc/logkv/backup-ca/ca.crt}
+  {{- end }}
   {{- with .Values.env }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- with .Values.backup.environmentSecret }}
 envFrom:
@@ -58,6 +61,7 @@ volumeMounts:
 {{- define "logkv.secretVolumes" }}
 {{ with .Values.tls.secret }}tls: {{ quote . }}{{ end }}
 {{ with .Values.backup.keySecret }}backup: {{ quote . }}{{ end }}
+{{ with .Values.backup.caSecret }}backup-ca: {{ quote . }}{{ end }}
 {{ if .Values.cluster.enabled }}cluster-tls: {{ include "logkv.clusterTlsSecret" . | quote }}{{ end }}
 {{- end }}
 

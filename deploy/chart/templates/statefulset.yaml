@@ -12,6 +12,7 @@ spec:
   serviceName: {{ $name }}-pods
   # No node is ready without a majority, so pods cannot start one after another.
   podManagementPolicy: Parallel
+  minReadySeconds: {{ .Values.cluster.enabled | ternary .Values.minReadySeconds 0 }}
   updateStrategy:
     type: RollingUpdate
   selector:
@@ -43,6 +44,12 @@ spec:
         {{- end }}
       {{- end }}
       affinity:
+        {{- with .Values.image.architecture }}
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [{{ quote . }}]}]
+        {{- end }}
         podAntiAffinity:
           {{- $pods := dict "matchLabels" (include "logkv.selector" . | fromYaml) }}
           {{- $machine := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $pods }}
