@@ -82,7 +82,7 @@ class BackupsTest {
 
     @Test
     void flush_isLoggedWithItsTime_unlessItIsRefused() {
-        Logger logger = Logger.getLogger("dev.logkv.server.type.generic.DatabaseCommands");
+        Logger logger = Logger.getLogger("dev.logkv.server.command.FlushLog");
         List<String> lines = new CopyOnWriteArrayList<>();
         logger.setFilter(record -> !lines.add(record.getMessage()));
         Instant time = Instant.parse("2027-01-31T10:15:07.250Z");

@@ -5,6 +5,7 @@ import static dev.logkv.server.command.Flag.FAST;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Route;
@@ -13,7 +14,6 @@ import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
-import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -103,16 +103,9 @@ final class DatabaseCommands {
         for (int index = first; index < first + count; index++) {
             call.keyspace().database(index).flush();
         }
-        String name =
-                call.keyword(0).equals("FLUSHALL") ? "FLUSHALL" : "FLUSHDB of database " + first;
-        Instant time = Instant.ofEpochMilli(call.now());
-        call.defer(
-                () ->
-                        System.getLogger(DatabaseCommands.class.getName())
-                                .log(
-                                        System.Logger.Level.INFO,
-                                        "%s at %s; a backup has the keys until then, as for 'logkv restore --until %s'"
-                                                .formatted(name, time, time.minusSeconds(1))));
+        FlushLog.add(
+                call,
+                call.keyword(0).equals("FLUSHALL") ? "FLUSHALL" : "FLUSHDB of database " + first);
         call.reply().ok();
     }
 
