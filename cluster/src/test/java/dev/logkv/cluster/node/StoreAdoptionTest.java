@@ -79,7 +79,7 @@ class StoreAdoptionTest {
     }
 
     @Test
-    void found_gapOrOtherShardCount_isRefused() {
+    void found_gapOrOtherShardCount_isRefused() throws IOException {
         LogKV.open(store(root, 0)).close();
         LogKV.open(store(root, 2)).close();
         assertRefused(root, 0, "there is no store in " + store(root, 1));
@@ -90,7 +90,9 @@ class StoreAdoptionTest {
                 .hasMessageContaining("contains data");
         assertThat(root.resolve(StoreAdoption.MARKER)).doesNotExist();
 
-        createStore(root);
+        Path aside = Files.move(root.resolve("shards"), root.resolve("aside"));
+        createStore(root); // an earlier release created one beside the shards
+        Files.move(aside, root.resolve("shards"));
         assertRefused(root, 0, "both a store and the directory 'shards'");
     }
 
