@@ -36,7 +36,7 @@ final class HeadChain {
 
     private static final int HINT_COMMITS = 256;
 
-    /** After a failed deletion, only every so many commits try again. */
+    /** After a failed deletion, the next attempt is within this many commits. */
     private static final int RETRY_COMMITS = 64;
 
     /**
