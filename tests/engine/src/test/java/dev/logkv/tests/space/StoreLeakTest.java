@@ -42,6 +42,9 @@ class StoreLeakTest {
                     new VirtualClock());
     private final LogKV db = store.db();
 
+    /** Keeps what a test forgets reachable until {@link #awaitLeak}. */
+    private final List<AutoCloseable> forgotten = new ArrayList<>();
+
     @BeforeEach
     void fill() {
         db.put(KEY, KEY);
@@ -77,9 +80,10 @@ class StoreLeakTest {
         assertThat(db.get(KEY)).isEqualTo(new byte[] {2});
     }
 
-    @SuppressWarnings("resource") // the leak is intentional
     private void forgetCursor() {
-        db.scan(Range.all()).next();
+        Cursor cursor = db.scan(Range.all());
+        forgotten.add(cursor);
+        cursor.next();
     }
 
     @Test
@@ -100,9 +104,8 @@ class StoreLeakTest {
         assertThat(entries()).isEqualTo(1);
     }
 
-    @SuppressWarnings("resource") // the leak is intentional
     private void forgetSnapshot() {
-        db.snapshot();
+        forgotten.add(db.snapshot());
     }
 
     @Test
@@ -132,6 +135,8 @@ class StoreLeakTest {
     }
 
     private Event.Leaked awaitLeak() {
+        assertThat(forgotten).hasSize(1);
+        forgotten.clear();
         for (int i = 0; i < COLLECTIONS_MAX; i++) {
             System.gc();
             db.stats(); // triggers the leak check
