@@ -22,6 +22,7 @@ final class ColumnCutter {
 
     private static final String ESCAPED = "\"\\\b\f\n\r\t";
     private static final String HEX_DIGITS = "0123456789ABCDEF";
+    private static final byte[] ABSENT = Columns.ABSENT.getBytes(UTF_8);
 
     /** Bytes that must be escaped in a JSON string: quotes, backslashes and control characters. */
     private static final boolean[] SPECIAL = new boolean[256];
@@ -128,7 +129,7 @@ final class ColumnCutter {
     }
 
     private boolean text() {
-        if (!string()) {
+        if (!string() || isAbsentMarker()) {
             return false;
         }
         if (count == ends.length) {
@@ -138,6 +139,11 @@ final class ColumnCutter {
         starts[count] = textStart;
         ends[count] = textEnd;
         return true;
+    }
+
+    /** No row has this text, which in CSV would read as a missing column. */
+    private boolean isAbsentMarker() {
+        return Arrays.equals(texts, textStart, textEnd, ABSENT, 0, ABSENT.length);
     }
 
     /** Finds the text between two quotes. */

@@ -69,6 +69,11 @@ class ColumnCutterTest {
         }
     }
 
+    @Test
+    void textThatMarksAMissingColumn_isNoRow() {
+        assertThat(cut("{\"a\":\"\\\\N\"}".getBytes(StandardCharsets.UTF_8))).isNull();
+    }
+
     private @Nullable Columns cut(byte[] value) {
         if (!cutter.cut(value)) {
             return null;
