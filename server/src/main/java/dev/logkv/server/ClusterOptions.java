@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers not empty to found a cluster with them, or to join theirs
  * @param peerShards the number of shards of a cluster that the peers found
  * @param sentinelName set to serve Sentinel clients
+ * @param hasLocalEvents whether keyspace events stay on their node
  */
 record ClusterOptions(
         @Nullable Integer shards,
@@ -26,7 +27,8 @@ record ClusterOptions(
         List<NodeName> peers,
         int peerShards,
         NodeSettings.Policy policy,
-        @Nullable String sentinelName) {
+        @Nullable String sentinelName,
+        boolean hasLocalEvents) {
 
     ClusterOptions {
         if (shards != null && member != null) {

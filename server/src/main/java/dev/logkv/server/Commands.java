@@ -20,6 +20,7 @@ import dev.logkv.server.control.LatencyCommands;
 import dev.logkv.server.control.MemoryCommands;
 import dev.logkv.server.control.PersistenceCommands;
 import dev.logkv.server.control.PubSubCommands;
+import dev.logkv.server.control.ReplicaWaits;
 import dev.logkv.server.control.ScriptCommands;
 import dev.logkv.server.control.SentinelCommands;
 import dev.logkv.server.control.ServerCommands;
@@ -138,7 +139,10 @@ final class Commands {
                 server.map(
                         s ->
                                 new ServerCommands(
-                                        s.node().slowLog(), s.node().monitors(), s.deployment())));
+                                        s.node().slowLog(),
+                                        s.node().monitors(),
+                                        s.deployment(),
+                                        new ReplicaWaits(s.deployment(), s.node().loop()))));
         CompactionCommands.declare(
                 table, server.map(s -> new CompactionCommands(s.deployment().compactions())));
         AclCommands.declare(table, node.map(n -> new AclCommands(n.acl(), table)));

@@ -54,7 +54,8 @@ final class Core {
                         node.statistics(),
                         node.failures(),
                         lanes,
-                        interpreters != null);
+                        interpreters != null,
+                        node.limits().transactionBytesMax());
         scripts =
                 interpreters == null
                         ? null
@@ -62,7 +63,6 @@ final class Core {
                                 interpreters,
                                 new ScriptRules(
                                         commands, node.cluster(), node.statistics().unsupported()),
-                                node.pubSub(),
                                 node.statistics(),
                                 node.failures(),
                                 node.limits());

@@ -105,6 +105,7 @@ public final class LogKVServer implements AutoCloseable {
                             options.users());
             node.clients().setKeepAliveSeconds(options.ports().keepAliveSeconds());
             node.pubSub().setNotifications(options.notifications());
+            node.pubSub().setLocalEvents(options.cluster().hasLocalEvents());
             Backend home =
                     store == null
                             ? LocalBackend.withoutData(node.failures())

@@ -227,6 +227,7 @@ public final class ServerOptions {
         private List<NodeName> peers = List.of();
         private int peerShards = 1;
         private @Nullable String sentinelName;
+        private boolean hasLocalEvents;
         private String zone = NodeSettings.Policy.DEFAULT.zone();
         private Duration electionTimeout = NodeSettings.Policy.DEFAULT.electionTimeout();
         private Duration repairAfter = NodeSettings.Policy.DEFAULT.repairAfter();
@@ -423,6 +424,16 @@ public final class ServerOptions {
                                 + "'; must be letters of Ag$lshzxeKEtmdn");
             }
             notifications = parsed;
+            return this;
+        }
+
+        /**
+         * Sets whether a node of a cluster sends keyspace events only to its own subscribers, as in
+         * Redis Cluster. That suits clients that subscribe on every master, such as Redisson. By
+         * default, events reach the subscribers of all nodes. Give it to every node.
+         */
+        public Builder localKeyspaceEvents(boolean local) {
+            hasLocalEvents = local;
             return this;
         }
 
@@ -728,7 +739,8 @@ public final class ServerOptions {
                             peers,
                             peerShards,
                             new NodeSettings.Policy(zone, electionTimeout, repairAfter),
-                            sentinelName),
+                            sentinelName,
+                            hasLocalEvents),
                     scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
                     Limits.of(clientsMax, memoryBytes, roundNanosMax, shardThreads),
                     notifications,

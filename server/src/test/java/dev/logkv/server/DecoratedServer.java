@@ -5,6 +5,7 @@ import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Starts servers whose commits a test intercepts. */
 public final class DecoratedServer {
@@ -24,7 +25,21 @@ public final class DecoratedServer {
     public static LogKVServer start(
             LogKV store, ServerOptions options, long bytesMax, Interceptor interceptor) {
         return LogKVServer.start(
-                store, options, real -> new Decorator(real, bytesMax, interceptor));
+                store, options, real -> new Decorator(real, bytesMax, () -> true, interceptor));
+    }
+
+    /** Starts a server whose disk has room only while a condition holds. */
+    public static LogKVServer startWithRoom(
+            LogKV store, ServerOptions options, BooleanSupplier hasRoom) {
+        return LogKVServer.start(
+                store,
+                options,
+                real ->
+                        new Decorator(
+                                real,
+                                Long.MAX_VALUE,
+                                hasRoom,
+                                (effects, _) -> real.commit(effects)));
     }
 
     /** Starts a server for a cluster. */
@@ -39,7 +54,8 @@ public final class DecoratedServer {
         return store;
     }
 
-    private record Decorator(Committer real, long lowerBytesMax, Interceptor interceptor)
+    private record Decorator(
+            Committer real, long lowerBytesMax, BooleanSupplier hasRoom, Interceptor interceptor)
             implements Committer {
         @Override
         public long bytesMax() {
@@ -48,7 +64,7 @@ public final class DecoratedServer {
 
         @Override
         public boolean hasRoomFor(long bytes) {
-            return real.hasRoomFor(bytes);
+            return hasRoom.getAsBoolean() && real.hasRoomFor(bytes);
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
@@ -13,6 +14,8 @@ import dev.logkv.server.testing.TestServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +59,22 @@ class ScriptExecutionTest {
         assertThat(eval("MAY GET other")).isEqualTo(":0");
         assertThat(server.run("ACL LOG 1")).contains("reason, channel, context, lua, object, c,");
         server.expect("MGET own shared", "[1, nil]");
+    }
+
+    @Test
+    void script_disabled_isLoggedOnce() {
+        server.restart(_ -> {});
+        var lines = new CopyOnWriteArrayList<String>();
+        Logger logger = Logger.getLogger(UnsupportedCommands.class.getName());
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            server.run("EVAL x 0");
+            server.run("EVAL y 0");
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(lines).singleElement().asString().contains("'eval'", "--scripts");
     }
 
     @Test
@@ -105,6 +124,7 @@ class ScriptExecutionTest {
 
     @Test
     void eval_causingEventsWithoutEnd_meetsTheMemoryLimit() {
+        server.connect().run("WATCH a");
         assertThat(eval("SET a 1\nREPEAT")).startsWith("-OOM");
         assertThat(eval("PUBLISH c m\nREPEAT")).startsWith("-OOM");
 

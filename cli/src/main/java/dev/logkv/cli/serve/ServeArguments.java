@@ -177,6 +177,13 @@ final class ServeArguments {
                             + " Egx. Default: none.")
     String notifications = "";
 
+    @Option(
+            names = "--local-keyspace-events",
+            description =
+                    "In a cluster, send each keyspace event only to the subscribers on its key's"
+                            + " master, as Redis Cluster does. Default: to those on all nodes.")
+    boolean hasLocalEvents;
+
     @Mixin BackupArguments backup = new BackupArguments();
 
     @Mixin ScriptArguments scripts = new ScriptArguments();

@@ -105,6 +105,7 @@ record ServerSettings(
         }
         OptionValue.pass(
                 "--notify-keyspace-events", given.notifications, options::notifyKeyspaceEvents);
+        options.localKeyspaceEvents(given.hasLocalEvents);
         options.shutdownCommand(true);
         given.backup
                 .repository()

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -197,6 +198,25 @@ public final class RaftGroup {
                     Math.max(0, committed - member.getCommitIndex()));
         }
         return lags;
+    }
+
+    /**
+     * Returns how many other members are known to have the log up to a committed index. Only a
+     * leader learns that at once; a follower knows what they have committed.
+     */
+    public int othersWith(long index) {
+        long[] matched = division.getInfo().getFollowerMatchIndices();
+        LongStream indexes =
+                matched != null
+                        ? LongStream.of(matched)
+                        : division.getCommitInfos().stream()
+                                .filter(
+                                        member ->
+                                                !member.getServer()
+                                                        .getId()
+                                                        .equals(server.getId().toByteString()))
+                                .mapToLong(CommitInfoProto::getCommitIndex);
+        return (int) indexes.filter(each -> each >= index).count();
     }
 
     /** Changes the voters, if they are still the expected ones. The result says whether it did. */

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public final class ShardReplica implements Replica {
     private final ReadIndex reads;
     private volatile boolean isSuspended;
 
-    // The server's thread only.
+    // Only the thread that runs the round, which the server hands over between its threads.
     private Entry.@Nullable Basis basis;
     private Applied read;
     private long millis;
@@ -120,6 +121,12 @@ public final class ShardReplica implements Replica {
     @Override
     public SlotRange slots() {
         return store.applied().slots();
+    }
+
+    @Override
+    public IntSupplier trackReplication() {
+        long index = store.applied().index();
+        return () -> group.othersWith(index);
     }
 
     @Override

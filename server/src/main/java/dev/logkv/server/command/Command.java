@@ -21,6 +21,7 @@ public final class Command {
     private final Set<Flag> flags;
     private final Set<Category> categories;
     private final boolean isRepeatable;
+    private final boolean isDeferrable;
     private final Access access;
     private final NamedDatabases databases;
     private final Route route;
@@ -48,6 +49,7 @@ public final class Command {
         databases = row.databases;
         route = row.route;
         blockOption = row.blockOption;
+        isDeferrable = has(Flag.READONLY) && usesOnlyItsCall() && !usesBuckets();
     }
 
     /** Returns the position in {@link CommandTable#all}. */
@@ -104,6 +106,14 @@ public final class Command {
     /** Returns whether undoing it leaves no trace, so that its request can run again. */
     public boolean isRepeatable() {
         return isRepeatable;
+    }
+
+    /**
+     * Returns whether its reply can be produced later, from a snapshot. That of a bucket cannot,
+     * because the store expires those entries in snapshots too.
+     */
+    public boolean isDeferrable() {
+        return isDeferrable;
     }
 
     public boolean isAllowedInScripts() {

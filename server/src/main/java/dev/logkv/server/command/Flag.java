@@ -8,6 +8,10 @@ public enum Flag {
     WRITE,
     /** It may add data, and is therefore refused on a full disk. */
     GROWS,
+    /** It removes about as much as it adds, and so runs when the data is at its limit. */
+    MOVES,
+    /** Its replies on several shards are flat arrays, which are joined in any order. */
+    JOINS_REPLIES,
     /** It may wait for a key. */
     BLOCKING,
     /** It takes constant or logarithmic time. */

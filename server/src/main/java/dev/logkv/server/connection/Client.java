@@ -8,6 +8,7 @@ import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.resp.ReplyBuffer;
+import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class Client implements Transport.Receiver {
     private int pins;
 
     private long activeMillis;
+
+    /** The shards that it has changed; null while there are none. */
+    private @Nullable BitSet writtenShards;
 
     /** When the request that waits for the disk was first queued; 0 if there is none. */
     private long parkedSinceNanos;
@@ -126,6 +130,26 @@ public final class Client implements Transport.Receiver {
 
     public boolean hasEnded() {
         return state == Plain.ENDED;
+    }
+
+    /** Records for {@code WAIT} that it has changed a shard. */
+    public void markWritten(int shard) {
+        if (branch != null) {
+            branch.fanout().client().markWritten(shard);
+            return;
+        }
+        if (writtenShards == null) {
+            writtenShards = new BitSet();
+        }
+        writtenShards.set(shard);
+    }
+
+    public boolean hasWritten() {
+        return writtenShards != null;
+    }
+
+    public boolean hasWritten(int shard) {
+        return writtenShards != null && writtenShards.get(shard);
     }
 
     /** Returns when it connected, in epoch milliseconds. */

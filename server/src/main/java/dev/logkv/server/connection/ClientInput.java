@@ -164,6 +164,10 @@ public final class ClientInput {
         parser.clear();
         ahead.clear();
         aheadBytes = 0;
+        Gather gather = gather();
+        if (gather != null) {
+            gather.close();
+        }
         takePending();
     }
 
@@ -181,12 +185,19 @@ public final class ClientInput {
     }
 
     long retainedBytes() {
-        Gather gather =
-                pending != null && pending.request() instanceof Run run ? run.gather() : null;
+        Gather gather = gather();
         return parser.retainedBytes()
                 + aheadBytes
                 + pendingBytes
                 + (gather == null ? 0 : gather.bytes());
+    }
+
+    private @Nullable Gather gather() {
+        return switch (pending == null ? null : pending.request()) {
+            case Run run -> run.gather();
+            case Request.Gathered(Gather gather) -> gather;
+            case null, default -> null;
+        };
     }
 
     /** Returns this client's part of the total that {@link Clients} limits. */

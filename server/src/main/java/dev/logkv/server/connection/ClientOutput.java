@@ -1,13 +1,24 @@
 package dev.logkv.server.connection;
 
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** What the server has for a client: replies in an {@link Outbox}, and bytes in the transport. */
+/**
+ * What the server has for a client: replies in an {@link Outbox}, large replies with the output
+ * that follows them, and bytes in the transport.
+ */
 public final class ClientOutput {
     private final Transport transport;
     private @Nullable Outbox outbox;
     private long unreadBytes;
     private long writtenBytes;
+
+    /** The first is being sent. */
+    private final ArrayDeque<LargeReply> largeReplies = new ArrayDeque<>(0);
+
+    /** The memory of the large replies and of the output that follows them. */
+    private long heldBytes;
+
     private boolean isClosing;
     private boolean needsFlush;
     private boolean sendsResp3;
@@ -21,9 +32,9 @@ public final class ClientOutput {
         return outbox;
     }
 
-    /** Returns the size of the output that the transport has not sent yet. */
+    /** Returns the memory of the committed output that has not been sent yet. */
     public long unreadBytes() {
-        return unreadBytes;
+        return unreadBytes + heldBytes;
     }
 
     /** Returns the size of all output that the transport has been given. */
@@ -33,7 +44,7 @@ public final class ClientOutput {
 
     /** Returns whether the transport has sent or discarded its first bytes. */
     public boolean hasSent(long bytes) {
-        return writtenBytes - unreadBytes >= bytes;
+        return largeReplies.isEmpty() && writtenBytes - unreadBytes >= bytes;
     }
 
     void setOutbox(@Nullable Outbox outbox) {
@@ -55,9 +66,52 @@ public final class ClientOutput {
     }
 
     void write(byte[] bytes, int from, int count) {
-        unreadBytes += count;
         writtenBytes += count;
+        if (largeReplies.isEmpty()) {
+            pass(bytes, from, count);
+        } else {
+            heldBytes += count;
+            largeReplies.getLast().following().write(bytes, from, count);
+        }
+    }
+
+    ArrayDeque<LargeReply> largeReplies() {
+        return largeReplies;
+    }
+
+    void hold(long bytes) {
+        heldBytes += bytes;
+    }
+
+    /** Sends a piece of the first large reply. */
+    void writePiece(byte[] piece) {
+        writtenBytes += piece.length;
+        pass(piece, 0, piece.length);
+        transport.flush();
+        resumeLargeReply();
+    }
+
+    /** Continues after the first large reply, which has held some memory. */
+    void endLargeReply(long bytes) {
+        byte[] following = largeReplies.remove().following().toByteArray();
+        heldBytes -= bytes + following.length;
+        pass(following, 0, following.length);
+        if (isClosing && largeReplies.isEmpty()) {
+            transport.close();
+        } else {
+            transport.flush();
+        }
+    }
+
+    private void pass(byte[] bytes, int from, int count) {
+        unreadBytes += count;
         transport.write(bytes, from, count);
+    }
+
+    private void resumeLargeReply() {
+        if (!largeReplies.isEmpty()) {
+            largeReplies.element().resume(unreadBytes);
+        }
     }
 
     /** Notes that a flush is due, and returns whether that is new. */
@@ -76,6 +130,7 @@ public final class ClientOutput {
     long sent(long bytes) {
         long counted = Math.min(bytes, unreadBytes);
         unreadBytes -= counted;
+        resumeLargeReply();
         return counted;
     }
 
@@ -83,13 +138,19 @@ public final class ClientOutput {
     void close() {
         if (!isClosing) {
             isClosing = true;
-            transport.close();
+            if (largeReplies.isEmpty()) {
+                transport.close();
+            }
         }
     }
 
     /** Accepts no more output, and returns the bytes that no longer count. */
     long discard() {
         isClosing = true;
-        return sent(unreadBytes);
+        largeReplies.forEach(LargeReply::cancel);
+        largeReplies.clear();
+        long held = heldBytes;
+        heldBytes = 0;
+        return held + sent(unreadBytes);
     }
 }

@@ -28,6 +28,7 @@ public final class ClientSession {
     private long registeredBytes;
     private boolean quitting;
     private boolean hasUsedLeader;
+    private boolean isSentinelClient;
 
     /** The number of the current request, from 1 on. */
     private long requestNumber;
@@ -172,6 +173,15 @@ public final class ClientSession {
 
     public void markUsedLeader() {
         hasUsedLeader = true;
+    }
+
+    /** Returns whether it takes this node for a sentinel, and not for a server of data. */
+    public boolean isSentinelClient() {
+        return isSentinelClient && !hasUsedLeader;
+    }
+
+    public void setSentinelClient(boolean is) {
+        isSentinelClient = is;
     }
 
     /** Sets whether the client gets replies, from the current request on. Messages always come. */

@@ -8,9 +8,15 @@ import dev.logkv.server.measure.WallClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +37,17 @@ public final class Clients {
     private final Limits limits;
     private final Statistics statistics;
     private final WallClock clock;
+    private final Executor loop;
     private final List<Consumer<Client>> resetListeners = new ArrayList<>();
     private final Map<Long, Client> byId = new LinkedHashMap<>();
+
+    /** Those whose large reply has a thread. */
+    private final Set<Client> receiving = new LinkedHashSet<>();
+
+    private final ExecutorService replyThreads =
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofPlatform().name("logkv-reply-", 1).daemon().factory());
+
     private volatile long countMax;
     private volatile int keepAliveSeconds = KEEP_ALIVE_SECONDS_DEFAULT;
     private int bulkBytesMax;
@@ -42,7 +57,8 @@ public final class Clients {
     private long lastId;
     private boolean refusesNew;
 
-    public Clients(Limits limits, Statistics statistics, WallClock clock) {
+    public Clients(Limits limits, Statistics statistics, WallClock clock, Executor loop) {
+        this.loop = loop;
         this.limits = limits;
         this.statistics = statistics;
         this.clock = clock;
@@ -92,6 +108,7 @@ public final class Clients {
     public void resetSession(Client client) {
         client.session().endTransaction();
         client.session().setReadOnly(false);
+        client.session().setSentinelClient(false);
         resetListeners.forEach(listener -> listener.accept(client));
     }
 
@@ -164,6 +181,28 @@ public final class Clients {
         idleSecondsMax = seconds;
     }
 
+    /** Ends the large replies and waits for their threads. The event loop must have ended. */
+    public void close() {
+        receiving.forEach(client -> client.output().discard());
+        replyThreads.close();
+    }
+
+    /** Closes the connections that hardly read their large reply, and so retain old data. */
+    public void closeStalled() {
+        long now = receiving.isEmpty() ? 0 : clock.read(System.nanoTime());
+        for (Client client : List.copyOf(receiving)) {
+            if (client.output().largeReplies().element().isStalled(now)) {
+                evict(
+                        client,
+                        String.format(
+                                Locale.ROOT,
+                                "it has read less than %,d bytes of a large reply in %d seconds",
+                                LargeReply.PROGRESS_BYTES_MIN,
+                                LargeReply.PATIENCE_MILLIS / 1000));
+            }
+        }
+    }
+
     /** Closes the idle connections, except for those that wait for a key or for messages. */
     public void closeIdle() {
         if (idleSecondsMax > 0) {
@@ -174,6 +213,7 @@ public final class Clients {
                             client ->
                                     !client.hasOwner()
                                             && !client.isWaiting()
+                                            && !receiving.contains(client)
                                             && !client.session().isSubscribed()
                                             && !client.session().isMonitoring()
                                             && !client.transport().isInProcess())
@@ -186,10 +226,10 @@ public final class Clients {
     public void limitInput(Client client) {
         countInput(client);
         ClientInput input = client.input();
-        while (input.countedBytes() > limits.commandBytesMax()
+        while (input.countedBytes() > limits.inputBytesMax()
                 || inputBytes > limits.totalBytesMax()) {
             Client victim =
-                    input.countedBytes() > limits.commandBytesMax()
+                    input.countedBytes() > limits.inputBytesMax()
                             ? client
                             : largest(other -> other.input().countedBytes());
             statistics.add(Counter.EVICTED_CLIENTS, 1);
@@ -198,14 +238,16 @@ public final class Clients {
                             Locale.ROOT,
                             "OOM this connection holds %,d bytes of requests, queued commands and subscriptions; the limits are %,d per client and %,d in total",
                             victim.input().countedBytes(),
-                            limits.commandBytesMax(),
+                            limits.inputBytesMax(),
                             limits.totalBytesMax()));
         }
     }
 
     /** Sends output that belongs to no round. No round may be running. */
     public void send(Client client, byte[] bytes) {
-        write(client, bytes, 0, bytes.length);
+        if (!client.output().isClosing()) {
+            write(client, bytes, 0, bytes.length);
+        }
         if (!client.output().isClosing()) {
             client.output().flush();
         }
@@ -232,6 +274,65 @@ public final class Clients {
             client.transport().write(bytes, from, count); // counted for its connection
             return;
         }
+        if (makeRoom(client, count)) {
+            client.output().write(bytes, from, count);
+        }
+    }
+
+    /** Queues a large reply like any other output. */
+    void write(Client client, LargeReply reply) {
+        Branch branch = client.branch();
+        long bytes = reply.bytes();
+        if (branch != null) {
+            branch.fanout().receive(branch, reply);
+        } else if (!client.output().isClosing() && makeRoom(client, bytes)) {
+            client.output().hold(bytes);
+            client.output().largeReplies().add(reply);
+            startLargeReply(client);
+        } else {
+            reply.cancel();
+        }
+    }
+
+    /** Counts more memory of a large reply. */
+    void holdOutput(Client client, long bytes) {
+        if (makeRoom(client, bytes)) {
+            client.output().hold(bytes);
+        }
+    }
+
+    void writePiece(Client client, byte[] piece) {
+        outputBytes += piece.length;
+        client.output().writePiece(piece);
+    }
+
+    void endLargeReply(Client client, long heldBytes) {
+        receiving.remove(client);
+        outputBytes -= heldBytes;
+        client.output().endLargeReply(heldBytes);
+        startLargeReply(client);
+        client.wake();
+    }
+
+    /** A part of the reply has been sent, so no error can take its place. */
+    void failLargeReply(Client client, Throwable cause) {
+        evict(client, "its large reply has failed: " + cause.getMessage());
+    }
+
+    private void startLargeReply(Client client) {
+        LargeReply reply = client.output().largeReplies().peek();
+        if (reply != null && receiving.add(client)) {
+            try {
+                replyThreads.execute(reply.start(client, this, loop));
+            } catch (RejectedExecutionException | OutOfMemoryError e) {
+                reply.closeParts();
+                failLargeReply(client, e);
+            }
+        }
+    }
+
+    /** Counts further output of a client, and returns false if that client was closed for it. */
+    private boolean makeRoom(Client client, long count) {
         ClientOutput output = client.output();
         while (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
             if (!client.transport().catchUp()) {
@@ -239,18 +340,19 @@ public final class Clients {
                 break;
             }
         }
-        while (!output.isClosing()
-                && outputBytes > 0
-                && outputBytes + count > limits.totalBytesMax()) {
+        while (isOpen(client) && outputBytes > 0 && outputBytes + count > limits.totalBytesMax()) {
             Client slowest = largest(other -> other.output().unreadBytes());
             if (!slowest.transport().catchUp()) {
                 killForOutput(slowest);
             }
         }
-        if (!output.isClosing()) {
-            outputBytes += count;
-            output.write(bytes, from, count);
-        }
+        outputBytes += isOpen(client) ? count : 0;
+        return isOpen(client);
+    }
+
+    /** A connection that is closing still gets the rest of its large replies. */
+    private static boolean isOpen(Client client) {
+        return !client.output().isClosing() || !client.output().largeReplies().isEmpty();
     }
 
     void sent(Client client, long bytes) {
@@ -260,6 +362,7 @@ public final class Clients {
 
     void remove(Client client) {
         client.end();
+        receiving.remove(client);
         outputBytes -= client.output().discard();
         if (byId.remove(client.id()) != null) {
             statistics.add(Gauge.CONNECTED_CLIENTS, -1);
@@ -277,20 +380,27 @@ public final class Clients {
 
     /** Closes a connection that cannot keep up with its output, and logs that. */
     public void killForOutput(Client client) {
-        if (!byId.containsKey(client.id())) {
-            return;
-        }
-        LOG.log(
-                System.Logger.Level.WARNING,
+        evict(
+                client,
                 String.format(
                         Locale.ROOT,
-                        "closing the connection from %s: it cannot keep up with its output, of which %,d bytes are unread; the limits are %,d per client and %,d in total",
-                        client.transport().remoteAddress(),
+                        "it cannot keep up with its output, of which %,d bytes are unread; the limits are %,d per client and %,d in total",
                         client.output().unreadBytes(),
                         limits.clientOutputBytesMax(),
                         limits.totalBytesMax()));
-        statistics.add(Counter.EVICTED_CLIENTS, 1);
-        kill(client);
+    }
+
+    private void evict(Client client, String reason) {
+        if (byId.containsKey(client.id())) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "closing the connection from "
+                            + client.transport().remoteAddress()
+                            + ": "
+                            + reason);
+            statistics.add(Counter.EVICTED_CLIENTS, 1);
+            kill(client);
+        }
     }
 
     /**

@@ -83,6 +83,22 @@ public final class Fanout {
             branch.held().add(Arrays.copyOfRange(source, from, from + count));
             bytes += count;
         }
+        writeHeld();
+    }
+
+    /** The same for a large reply. A branch produces one only when no other reply precedes it. */
+    void receive(Branch branch, LargeReply reply) {
+        if (order.isEmpty()) {
+            reply.cancel();
+            return;
+        }
+        assert branch.equals(order.peek());
+        order.remove().countWritten(0);
+        clients.write(client, reply);
+        writeHeld();
+    }
+
+    private void writeHeld() {
         while (!order.isEmpty() && !order.element().held().isEmpty()) {
             byte[] reply = order.element().held().remove();
             bytes -= reply.length;
@@ -144,6 +160,8 @@ public final class Fanout {
     private void write(byte[] source, int from, int count) {
         Branch branch = order.remove();
         branch.countWritten(count);
-        clients.write(client, source, from, count);
+        if (!client.output().isClosing()) {
+            clients.write(client, source, from, count);
+        }
     }
 }

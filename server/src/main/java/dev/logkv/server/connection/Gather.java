@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ public final class Gather {
     private final List<byte[]> elements = new ArrayList<>();
     private long bytes;
     private long sum;
+
+    /** The shards whose arrays are too large to collect. */
+    private final List<DeferredRead> deferred = new ArrayList<>();
+
     private ReplyReader.Type type = ReplyReader.Type.NIL;
     private boolean wrote;
     private boolean hasBegun;
@@ -87,6 +92,25 @@ public final class Gather {
         return slots.element();
     }
 
+    /** Takes the next shard's read, whose encoded reply is then empty. */
+    void defer(DeferredRead read) {
+        deferred.add(read);
+        bytes += read.bytes();
+    }
+
+    /** Returns the merged reply if some shard's is deferred, or else null. The caller closes it. */
+    @Nullable DeferredRead takeDeferred() {
+        List<DeferredRead> reads = List.copyOf(deferred);
+        deferred.clear();
+        return reads.isEmpty() ? null : new Joined(elements, reads, bytes);
+    }
+
+    /** Releases the deferred reads. */
+    void close() {
+        deferred.forEach(DeferredRead::close);
+        deferred.clear();
+    }
+
     /** Adds the next shard's encoded reply, after its commit. */
     void add(byte[] reply, boolean hasWritten) {
         slots.remove();
@@ -94,6 +118,9 @@ public final class Gather {
         wrote |= hasWritten;
         if (command.has(Flag.ON_LIBRARIES)) {
             compare(reply);
+            return;
+        }
+        if (reply.length == 0) {
             return;
         }
         var input = new ReplyReader(ByteBuffer.wrap(reply));
@@ -117,6 +144,7 @@ public final class Gather {
 
     /** Ends the command with an error of the next shard. */
     public void fail(String reason) {
+        close();
         slots.clear();
         elements.clear();
         bytes = 0;
@@ -130,7 +158,7 @@ public final class Gather {
         }
     }
 
-    public void writeTo(ReplyBuffer reply) {
+    void writeTo(ReplyBuffer reply) {
         if (error != null) {
             reply.error(error);
             return;
@@ -160,6 +188,23 @@ public final class Gather {
                     wrote
                             ? PARTIAL + "; another replied: " + refusal
                             : "TRYAGAIN this node's shards have different libraries. If that lasts, repeat the last change of them on every master";
+        }
+    }
+
+    private record Joined(List<byte[]> elements, List<DeferredRead> reads, long bytes)
+            implements DeferredRead {
+        @Override
+        public void writeTo(ReplyBuffer reply, LongConsumer memory) {
+            reply.joinArrays(
+                    () -> {
+                        reply.bulks(elements);
+                        reads.forEach(read -> read.writeTo(reply, memory));
+                    });
+        }
+
+        @Override
+        public void close() {
+            reads.forEach(DeferredRead::close);
         }
     }
 

@@ -6,8 +6,8 @@ package dev.logkv.server.connection;
  *
  * @param clientsMax the number of connections
  * @param bulkBytesMax one argument
- * @param commandBytesMax each of: what one client has sent or queued, what one command or
- *     transaction writes, its working memory, and its reply
+ * @param commandBytesMax each of: what one command or transaction writes, its working memory, and
+ *     its reply
  * @param totalBytesMax each of: the input of all clients, and their unread output
  * @param roundNanosMax the time after which a round starts no further command
  * @param shardThreads the threads that run commands beside the event loop
@@ -41,6 +41,16 @@ public record Limits(
      */
     public long clientOutputBytesMax() {
         return 2L * commandBytesMax;
+    }
+
+    /** Returns the limit for what one client has sent or queued. */
+    public long inputBytesMax() {
+        return totalBytesMax / 5 * 4;
+    }
+
+    /** Returns the limit for a transaction's commands, which leaves room for further input. */
+    public long transactionBytesMax() {
+        return totalBytesMax / 4 * 3;
     }
 
     /** Returns each shard thread's part of {@link #commandBytesMax}. */

@@ -37,6 +37,9 @@ public final class Outbox {
             Client client, int from, int to, boolean resp3, @Nullable Dependence dependence)
             implements Output {}
 
+    /** A large reply, and an empty one that stands in its place. */
+    private record Large(Reply place, LargeReply reply) implements Output {}
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Message(List<Client> receivers, byte[][] parts, boolean dependent)
             implements Output {}
@@ -67,6 +70,10 @@ public final class Outbox {
     private final boolean isSentinel;
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
+
+    /** The large replies that no client has taken yet. */
+    private final List<LargeReply> unsent = new ArrayList<>();
+
     private long messageBytes;
     private long messages;
     private @Nullable Dependence dependence;
@@ -130,7 +137,8 @@ public final class Outbox {
     /**
      * Takes back the reply that starts at a position, and passes it to a gather after the commit.
      */
-    public void endPart(Client client, Gather gather, int from) {
+    public void endPart(Client client, Gather gather, int from, List<LargeReply.Part> deferred) {
+        deferred.forEach(part -> gather.defer(part.read()));
         byte[] part = Arrays.copyOfRange(replies.backingArray(), from, replies.position());
         boolean wrote = dependence != null && dependence.wrote();
         replies.truncate(from);
@@ -144,6 +152,24 @@ public final class Outbox {
                         gather.fail(error);
                     }
                 });
+    }
+
+    /** Queues the reply that starts at a position and has deferred reads. */
+    public void endLarge(Client client, int from, List<LargeReply.Part> deferred) {
+        byte[] rest = Arrays.copyOfRange(replies.backingArray(), from, replies.position());
+        replies.truncate(from);
+        add(client, new LargeReply(rest, deferred), dependence);
+    }
+
+    /** Queues the merged reply of a gather. */
+    public void end(Client client, Gather gather) {
+        DeferredRead joined = gather.takeDeferred();
+        if (joined == null) {
+            reply(client, gather::writeTo);
+        } else {
+            var part = new LargeReply.Part(0, client.session().isResp3(), joined);
+            add(client, new LargeReply(new byte[0], List.of(part)), null);
+        }
     }
 
     /** Queues an action. It gets the error that a reply in its place would become, or null. */
@@ -256,6 +282,10 @@ public final class Outbox {
                                         reply,
                                         i,
                                         errors == null && reply.client().branch() == null);
+                case Large(Reply place, LargeReply _)
+                        when errors != null && place.dependence() != null ->
+                        sendError(place, errors.apply(Objects.requireNonNull(place.dependence())));
+                case Large(Reply place, LargeReply reply) -> send(place, reply);
                 case Message message when errors != null && message.dependent() -> {}
                 case Message message ->
                         message.receivers().forEach(client -> send(client, message));
@@ -270,6 +300,8 @@ public final class Outbox {
     }
 
     public void clear() {
+        unsent.forEach(LargeReply::cancel);
+        unsent.clear();
         written.clear();
         outputs.clear();
         replies.clear();
@@ -312,6 +344,25 @@ public final class Outbox {
                         muted ? from : to,
                         client.session().isResp3(),
                         muted ? null : basis));
+    }
+
+    private void add(Client client, LargeReply reply, @Nullable Dependence basis) {
+        unsent.add(reply);
+        messageBytes += reply.bytes();
+        add(client, replies.position(), replies.position(), client.session().isMuted(), basis);
+        if (!client.session().isMuted()) {
+            outputs.add(new Large((Reply) outputs.removeLast(), reply));
+        }
+    }
+
+    private void send(Reply place, LargeReply reply) {
+        Client client = place.client();
+        unsent.remove(reply);
+        clients.write(client, reply);
+        client.output().setSendsResp3(place.resp3());
+        if (client.output().requestFlush()) {
+            written.add(client);
+        }
     }
 
     private void sendError(Reply replaced, String error) {

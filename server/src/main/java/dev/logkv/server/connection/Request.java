@@ -44,7 +44,7 @@ public sealed interface Request {
         public boolean runs(ClientSession session, Predicate<Command> kind) {
             Transaction transaction = session.transaction();
             return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
-                    ? transaction.queue().stream().anyMatch(queued -> kind.test(queued.command()))
+                    ? transaction.has(kind)
                     : kind.test(command);
         }
 
@@ -56,6 +56,10 @@ public sealed interface Request {
             return slot != Slots.NONE
                     && session.isCopyable()
                     && !runs(session, each -> !each.isShardLocal());
+        }
+
+        public Retry.Place place() {
+            return retry == null ? Retry.Place.ANY : retry.place();
         }
 
         public Run at(int slot, SlotRange shard, int nextScanSlot) {
@@ -78,6 +82,9 @@ public sealed interface Request {
             return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
         }
     }
+
+    /** A request that has run on all its shards. */
+    record Gathered(Gather gather) implements Request {}
 
     /** A request that was refused with an error. */
     record Refusal(String error) implements Request {}

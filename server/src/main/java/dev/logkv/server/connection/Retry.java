@@ -5,9 +5,20 @@ package dev.logkv.server.connection;
  * loop changes it, except for {@link #giveUp}.
  */
 public final class Retry {
+    /** Where a request on one shard runs. It only moves down this list. */
+    public enum Place {
+        ANY,
+        /** It writes more than a shard thread holds, but perhaps no more than one commit takes. */
+        LOOP_IF_SMALL,
+        /** It commits in parts, for which the event loop must not wait. */
+        THREAD,
+        /** It needs the node, or all of a command's memory. */
+        LOOP
+    }
+
     private final long seed;
     private int parks;
-    private boolean needsLoop;
+    private Place place = Place.ANY;
     private long undoneNanos;
     private volatile boolean isGivenUp;
 
@@ -36,13 +47,12 @@ public final class Retry {
         undoneNanos += attemptNanos;
     }
 
-    /** Records that a shard thread has postponed the request. */
-    public void keepOnLoop() {
-        needsLoop = true;
+    public Place place() {
+        return place;
     }
 
-    public boolean needsLoop() {
-        return needsLoop;
+    public void moveTo(Place next) {
+        place = next;
     }
 
     /** Records that the request reads more than can be loaded for it. */

@@ -2,19 +2,41 @@ package dev.logkv.server.connection;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.RequestParser;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
-/** The commands that a client has queued since {@code MULTI}. */
-public final class Transaction {
-
+/**
+ * The commands that a client has queued since {@code MULTI}. Those of a long transaction are
+ * packed, because a short command takes several times its length as arrays.
+ */
+public final class Transaction implements Iterable<Transaction.Queued> {
     /** A queued command, whose arity has been checked. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Queued(Command command, byte[][] request) {}
 
-    private final List<Queued> queue = new ArrayList<>();
-    private long bytes;
+    /** Some commands. Each request is the number of its arguments, and each with its length. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Pack(List<Command> commands, byte[] requests) {}
+
+    /** The latest commands are packed when they take this much memory. */
+    private static final long PACK_BYTES = 64 << 10;
+
+    private final List<Pack> packs = new ArrayList<>();
+    private final List<Queued> latest = new ArrayList<>();
+    private final Set<Command> kinds = new HashSet<>();
+    private int size;
+    private long packedBytes;
+    private long latestBytes;
     private boolean failed;
 
     /** The database that the queued commands select last, or -1. */
@@ -22,8 +44,39 @@ public final class Transaction {
 
     Transaction() {}
 
-    public List<Queued> queue() {
-        return queue;
+    @Override
+    public Iterator<Queued> iterator() {
+        if (packs.isEmpty()) {
+            return latest.iterator();
+        }
+        return new Iterator<>() {
+            private int pack;
+            private Iterator<Queued> current = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                while (!current.hasNext() && pack <= packs.size()) {
+                    current = (pack < packs.size() ? unpack(packs.get(pack)) : latest).iterator();
+                    pack++;
+                }
+                return current.hasNext();
+            }
+
+            @Override
+            public Queued next() {
+                var _ = hasNext();
+                return current.next();
+            }
+        };
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns whether it has a command of some kind. */
+    public boolean has(Predicate<Command> kind) {
+        return kinds.stream().anyMatch(kind);
     }
 
     /** Returns whether a request was rejected instead of being queued. */
@@ -32,7 +85,7 @@ public final class Transaction {
     }
 
     public long bytes() {
-        return bytes;
+        return packedBytes + latestBytes;
     }
 
     /** Returns the database in which the next queued command will run. */
@@ -40,19 +93,70 @@ public final class Transaction {
         return selected < 0 ? initial : selected;
     }
 
-    public void add(Command command, byte[][] request) {
-        if (!failed) {
-            queue.add(new Queued(command, request));
-            bytes += RequestParser.heapBytes(request);
-            if (command.has(Flag.SELECTS_DATABASE)) {
-                selected = command.databases().of(request).findFirst().orElse(selected);
-            }
+    /**
+     * Queues a command.
+     *
+     * @throws CommandException if the queue would exceed a size
+     */
+    public void add(Command command, byte[][] request, long bytesMax) {
+        if (failed) {
+            return;
+        }
+        long requestBytes = RequestParser.heapBytes(request);
+        if (bytes() + requestBytes > bytesMax) {
+            throw CommandException.tooLarge("the transaction", bytesMax);
+        }
+        if (latestBytes >= PACK_BYTES) {
+            pack();
+        }
+        latest.add(new Queued(command, request));
+        latestBytes += requestBytes;
+        kinds.add(command);
+        size++;
+        if (command.has(Flag.SELECTS_DATABASE)) {
+            selected = command.databases().of(request).findFirst().orElse(selected);
         }
     }
 
     public void fail() {
         failed = true;
-        queue.clear();
-        bytes = 0;
+        packs.clear();
+        latest.clear();
+        kinds.clear();
+        size = 0;
+        packedBytes = 0;
+        latestBytes = 0;
+    }
+
+    private void pack() {
+        int length = 0;
+        for (Queued queued : latest) {
+            length += Varints.length(queued.request().length);
+            for (byte[] argument : queued.request()) {
+                length += Varints.prefixedLength(argument);
+            }
+        }
+        ByteBuffer requests = ByteBuffer.allocate(length);
+        for (Queued queued : latest) {
+            Varints.put(requests, queued.request().length);
+            for (byte[] argument : queued.request()) {
+                Varints.putPrefixed(requests, argument);
+            }
+        }
+        packs.add(new Pack(latest.stream().map(Queued::command).toList(), requests.array()));
+        packedBytes += length + (long) latest.size() * Integer.BYTES;
+        latest.clear();
+        latestBytes = 0;
+    }
+
+    private static List<Queued> unpack(Pack pack) {
+        ByteBuffer requests = ByteBuffer.wrap(pack.requests());
+        var queue = new ArrayList<Queued>(pack.commands().size());
+        for (Command command : pack.commands()) {
+            byte[][] request = new byte[(int) Varints.get(requests)][];
+            Arrays.setAll(request, _ -> Varints.getPrefixed(requests));
+            queue.add(new Queued(command, request));
+        }
+        return queue;
     }
 }

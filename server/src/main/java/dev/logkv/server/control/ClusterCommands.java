@@ -15,12 +15,12 @@ import dev.logkv.server.lane.Execution;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.routing.Roles;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Member;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -180,7 +180,7 @@ public final class ClusterCommands {
     /** A master and its replicas must agree, so this names the first shard of the node's master. */
     private void myShardId(Call call) {
         Roles roles = roles();
-        Member master = Objects.requireNonNullElse(roles.masterOf(roles.self()), roles.self());
+        Member master = roles.nearestMaster(roles.self());
         call.reply()
                 .bulk(
                         roles.topology().clusterId().toString().replace("-", "")
@@ -199,7 +199,7 @@ public final class ClusterCommands {
         if (master == null) {
             throw new CommandException("ERR Unknown node " + id);
         }
-        if (roles.masterOf(master) != null) {
+        if (!roles.isMaster(master)) {
             throw new CommandException("ERR The specified node is not a master");
         }
         List<Member> replicas = roles.replicasOf(master);

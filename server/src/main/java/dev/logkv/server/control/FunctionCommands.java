@@ -191,7 +191,7 @@ public final class FunctionCommands {
     private static void writeLibraries(Call call, byte @Nullable [] pattern, boolean withCode) {
         var stored = new StoredLibraries(call.keyspace());
         ReplyBuffer reply = call.reply();
-        int start = reply.position();
+        long start = reply.mark();
         long[] count = {0};
         stored.forEach(
                 library -> {

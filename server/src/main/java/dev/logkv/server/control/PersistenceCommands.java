@@ -15,7 +15,7 @@ import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class PersistenceCommands {
     private final Deployment deployment;
     private final WallClock clock;
+    private final ReplicaWaits waits;
     private final StoreTask sync;
     private final StoreTask flush;
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
@@ -33,7 +34,11 @@ public final class PersistenceCommands {
     private long saves;
 
     public PersistenceCommands(
-            Deployment deployment, WallClock clock, Executor loop, Failures failures) {
+            Deployment deployment,
+            WallClock clock,
+            ScheduledExecutorService loop,
+            Failures failures) {
+        waits = new ReplicaWaits(deployment, loop);
         this.deployment = deployment;
         this.clock = clock;
         sync = new StoreTask(deployment.stores(), loop, failures, LogKV::sync);
@@ -105,17 +110,17 @@ public final class PersistenceCommands {
         call.reply().status("Background append only file rewriting started");
     }
 
-    /** As in {@code WAIT}, replicas are never awaited: a majority has fsynced each write. */
     private void awaitSync(Call call) {
         call.integer(1); // a malformed number has another error
         boolean wantsLocal =
                 call.integer(1, 0, 1, "ERR value is out of range, value must between 0 and 1") == 1;
-        call.nonNegative(2);
+        long replicas = call.nonNegative(2);
         long millis = ClientCommands.timeoutMillis(call, 3);
         boolean isSynced =
                 deployment.cluster() != null || deployment.durability() == Durability.SYNC;
         if (isSynced || !wantsLocal || Execution.of(call).isNested()) {
-            writeCounts(call.reply(), isSynced);
+            waits.reply(
+                    call, replicas, millis, (reply, count) -> writeCounts(reply, isSynced, count));
             return;
         }
         CompletableFuture<Boolean> synced = sync.request(call);
@@ -126,12 +131,12 @@ public final class PersistenceCommands {
                                         ? synced
                                         : synced.completeOnTimeout(
                                                 false, millis, TimeUnit.MILLISECONDS),
-                        this::writeCounts);
+                        (reply, isDone) -> writeCounts(reply, isDone, 0));
     }
 
-    private void writeCounts(ReplyBuffer reply, boolean isSynced) {
+    private static void writeCounts(ReplyBuffer reply, boolean isSynced, long replicas) {
         reply.array(2);
         reply.integer(isSynced);
-        reply.integer(Replication.guaranteedReplicas(deployment.cluster()));
+        reply.integer(replicas);
     }
 }

@@ -101,11 +101,13 @@ public final class PubSubCommands {
         group.node("pubsub|channels", -2, "[pattern]")
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
-                .runs(self, (commands, call) -> names(call, commands.pubSub.channels()));
+                .runs(self, (commands, call) -> commands.names(call, commands.pubSub.channels()));
         group.node("pubsub|shardchannels", -2, "[pattern]")
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
-                .runs(self, (commands, call) -> names(call, commands.pubSub.shardChannels()));
+                .runs(
+                        self,
+                        (commands, call) -> commands.names(call, commands.pubSub.shardChannels()));
         group.node("pubsub|numsub", -2, "[channel ...]")
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
@@ -127,6 +129,9 @@ public final class PubSubCommands {
         call.reserve((long) call.count() * Caller.REGISTRATION_BYTES);
         Client client = Client.of(call);
         for (byte[] name : call.arguments(1)) {
+            if (kind.equals(pubSub.patterns())) {
+                pubSub.beforePattern(client, name);
+            }
             if (kind.subscribe(client, name)) {
                 Execution.of(call).onUndo(() -> kind.unsubscribe(client, name));
             }
@@ -167,7 +172,7 @@ public final class PubSubCommands {
         call.reply().integer(Execution.of(call).publish(call, publication));
     }
 
-    private static void names(Call call, Subscriptions kind) {
+    private void names(Call call, Subscriptions kind) {
         if (call.count() > 3) {
             throw CommandException.subcommandSyntax(call.request());
         }
@@ -175,6 +180,7 @@ public final class PubSubCommands {
                 .bulks(
                         kind.names().stream()
                                 .map(Bytes::array)
+                                .filter(name -> !pubSub.isOfSentinel(name))
                                 .filter(
                                         name ->
                                                 call.count() == 2

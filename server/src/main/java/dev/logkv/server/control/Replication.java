@@ -1,10 +1,10 @@
 package dev.logkv.server.control;
 
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.routing.Roles;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology.Member;
-import dev.logkv.server.spi.Topology.Role;
 import dev.logkv.server.spi.Topology.Shard;
 import java.util.List;
 import java.util.Locale;
@@ -38,25 +38,18 @@ record Replication(
                     roles.offset(self),
                     List.of());
         }
-        Member master = roles.masterOf(self);
+        Member master = roles.isMaster(self) ? null : roles.nearestMaster(self);
         return new Replication(
                 master == null ? null : master.address(),
-                master != null && master.isReachable() && roles.isOnline(self),
+                master != null
+                        && master.isReachable()
+                        && roles.representedBy(self) != null
+                        && roles.isOnline(self),
                 roles.offset(self),
                 roles.replicasOf(self).stream()
                         .filter(roles::isOnline)
                         .map(member -> new Follower(member.address(), roles.offset(member)))
                         .toList());
-    }
-
-    /** Returns how many replicas besides the leader have an acknowledged write, in any shard. */
-    static long guaranteedReplicas(@Nullable Cluster cluster) {
-        return cluster == null
-                ? 0
-                : cluster.topology().shards().stream()
-                        .mapToLong(Replication::guaranteedReplicas)
-                        .min()
-                        .orElse(0);
     }
 
     /** Returns the mode that {@code HELLO} and {@code INFO} report. */
@@ -109,13 +102,5 @@ record Replication(
                             replica.offset()));
         }
         report.add("master_repl_offset", offset);
-    }
-
-    /** A replica that is down may or may not vote, so it is not counted. */
-    private static long guaranteedReplicas(Shard shard) {
-        return shard.copies().stream()
-                        .filter(copy -> copy.role() == Role.LEADER || copy.role() == Role.FOLLOWER)
-                        .count()
-                / 2;
     }
 }

@@ -7,20 +7,22 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.routing.Roles;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology.Member;
 import dev.logkv.server.spi.Topology.Shard;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
- * The queries of Redis Sentinel, for a cluster with one shard. The leader is the master, the
- * shard's other nodes are its replicas, and every member is a sentinel.
+ * The queries of Redis Sentinel, for a cluster with one shard. The leader is the master, and every
+ * member is a sentinel. No replica is listed: a follower could not tell a client that wants its
+ * stale data from one that takes it for the master, so it serves neither.
  */
 public final class SentinelCommands {
     private static final String NAME = "master-name";
@@ -71,7 +73,7 @@ public final class SentinelCommands {
     private void address(Call call) {
         var roles = new Roles(cluster.topology());
         Member leader = roles.topology().member(shard(roles).leader());
-        if (leader == null || !isNamed(call)) {
+        if (!isNamed(call) || leader == null) {
             call.reply().nilArray();
             return;
         }
@@ -81,20 +83,24 @@ public final class SentinelCommands {
     }
 
     private void masters(Call call) {
+        ClientSession.of(call).setSentinelClient(true);
         call.reply().array(1);
         write(call.reply(), describeMaster(new Roles(cluster.topology())));
     }
 
     private void replicas(Call call) {
-        Roles roles = named(call);
-        writeAll(call, roles.replicas(shard(roles)), member -> describeReplica(roles, member));
+        var _ = named(call);
+        call.reply().array(0);
     }
 
     private void sentinels(Call call) {
-        writeAll(
-                call,
-                others(named(call)),
-                member -> describe(member, member.address().forClients(), "sentinel"));
+        List<Member> others = others(named(call));
+        call.reply().array(others.size());
+        others.forEach(
+                member ->
+                        write(
+                                call.reply(),
+                                describe(member, member.address().forClients(), "sentinel")));
     }
 
     private void checkQuorum(Call call) {
@@ -124,22 +130,9 @@ public final class SentinelCommands {
         fields.put("flags", shard.leader() == null ? "s_down,o_down,master" : "master");
         fields.put("role-reported", "master");
         fields.put("config-epoch", shard.term());
-        fields.put("num-slaves", roles.replicas(shard).size());
+        fields.put("num-slaves", 0);
         fields.put("num-other-sentinels", others(roles).size());
         fields.put("quorum", quorum(shard));
-        return fields;
-    }
-
-    private static Map<String, Object> describeReplica(Roles roles, Member member) {
-        Shard shard = shard(roles);
-        boolean isLinked = shard.leader() != null && Roles.isOnline(shard, member);
-        Map<String, Object> fields = describe(member, member.address().forClients(), "slave");
-        fields.put("role-reported", "slave");
-        fields.put("master-link-status", isLinked ? "ok" : "err");
-        fields.put("master-host", roles.master(shard).address().host());
-        fields.put("master-port", roles.master(shard).address().port());
-        fields.put("slave-priority", 100);
-        fields.put("slave-repl-offset", Roles.offset(shard, member));
         return fields;
     }
 
@@ -153,7 +146,9 @@ public final class SentinelCommands {
         return fields;
     }
 
+    /** Also notes that the client speaks to a sentinel. */
     private boolean isNamed(Call call) {
+        ClientSession.of(call).setSentinelClient(true);
         return Text.of(call.argument(2)).equals(name);
     }
 
@@ -176,12 +171,6 @@ public final class SentinelCommands {
         return roles.topology().members().stream()
                 .filter(member -> !member.id().equals(roles.topology().self()))
                 .toList();
-    }
-
-    private static void writeAll(
-            Call call, List<Member> members, Function<Member, Map<String, Object>> description) {
-        call.reply().array(members.size());
-        members.forEach(member -> write(call.reply(), description.apply(member)));
     }
 
     private static void write(ReplyBuffer reply, Map<String, Object> fields) {

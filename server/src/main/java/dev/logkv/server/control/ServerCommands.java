@@ -30,8 +30,11 @@ public final class ServerCommands {
     private final Deployment deployment;
     private final SlowLog slowLog;
     private final Monitors monitors;
+    private final ReplicaWaits waits;
 
-    public ServerCommands(SlowLog slowLog, Monitors monitors, Deployment deployment) {
+    public ServerCommands(
+            SlowLog slowLog, Monitors monitors, Deployment deployment, ReplicaWaits waits) {
+        this.waits = waits;
         this.deployment = deployment;
         this.slowLog = slowLog;
         this.monitors = monitors;
@@ -145,10 +148,11 @@ public final class ServerCommands {
         call.reply().bulk(Long.toString(call.now() % 1000 * 1000));
     }
 
-    /** A write is replicated before it is acknowledged, so this never waits. */
     private void waitForReplicas(Call call) {
-        call.integer(1);
-        ClientCommands.timeoutMillis(call, 2);
-        call.reply().integer(Replication.guaranteedReplicas(deployment.cluster()));
+        waits.reply(
+                call,
+                call.integer(1),
+                ClientCommands.timeoutMillis(call, 2),
+                (reply, count) -> reply.integer(count));
     }
 }

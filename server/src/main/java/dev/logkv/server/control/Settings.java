@@ -118,7 +118,7 @@ public final class Settings {
         settings.add(
                 Setting.fixed(
                         "client-query-buffer-limit",
-                        () -> Integer.toString(limits.commandBytesMax()),
+                        () -> Long.toString(limits.inputBytesMax()),
                         reason));
         settings.add(
                 Setting.fixed(

@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.routing.Roles;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Member;
@@ -14,17 +15,12 @@ import java.util.stream.Collectors;
 final class TopologyReplies {
     private TopologyReplies() {}
 
-    /**
-     * {@code CLUSTER SLOTS}, which lists only the replicas that can serve reads. A master of
-     * another shard cannot: ioredis sends it reads but no {@code READONLY}, and is redirected in a
-     * loop.
-     */
+    /** {@code CLUSTER SLOTS}, which lists only the replicas that can serve reads. */
     static void slots(ReplyBuffer reply, Roles roles) {
         reply.array(roles.topology().shards().size());
         for (Shard shard : roles.topology().shards()) {
-            var nodes = new ArrayList<>(roles.replicas(shard));
-            nodes.removeIf(
-                    member -> !Roles.isOnline(shard, member) || roles.masterOf(member) == null);
+            var nodes = new ArrayList<>(roles.replicasOf(roles.master(shard)));
+            nodes.removeIf(member -> !Roles.isOnline(shard, member));
             nodes.addFirst(roles.master(shard));
             reply.array(2L + nodes.size());
             reply.integer(shard.firstSlot());
@@ -43,7 +39,7 @@ final class TopologyReplies {
     static void shards(ReplyBuffer reply, Roles roles) {
         reply.array(roles.topology().shards().size());
         for (Shard shard : roles.topology().shards()) {
-            List<Member> replicas = roles.replicas(shard);
+            List<Member> replicas = roles.replicasOf(roles.master(shard));
             reply.map(2);
             reply.bulk("slots");
             reply.array(2);
@@ -66,7 +62,7 @@ final class TopologyReplies {
     /** Returns a line of {@code CLUSTER NODES}. The times of the last ping and pong are 0. */
     static String node(Roles roles, Member member) {
         NodeAddress address = member.address();
-        Member master = roles.masterOf(member);
+        Member master = roles.isMaster(member) ? null : roles.representedBy(member);
         return String.format(
                 Locale.ROOT,
                 "%s %s:%d@%d %s%s%s %s 0 0 %d %s%s",
@@ -75,7 +71,7 @@ final class TopologyReplies {
                 address.port(),
                 address.raftPort(),
                 member.id().equals(roles.topology().self()) ? "myself," : "",
-                master == null ? "master" : "slave",
+                roles.isMaster(member) ? "master" : "slave",
                 member.isReachable() ? "" : ",fail",
                 master == null ? "-" : master.id(),
                 epoch(roles, member),
@@ -127,8 +123,7 @@ final class TopologyReplies {
 
     /** As in Redis, a replica has the epoch of its master. */
     private static long epoch(Roles roles, Member member) {
-        Member master = roles.masterOf(member);
-        return epoch(roles.shardsOf(master == null ? member : master));
+        return epoch(roles.shardsOf(roles.nearestMaster(member)));
     }
 
     private static long epoch(List<Shard> shards) {

@@ -96,9 +96,9 @@ public final class TransactionCommands {
             return;
         }
         Execution.of(call).onUndo(ClientSession.of(call).save());
-        call.reply().array(transaction.queue().size());
+        call.reply().array(transaction.size());
         try {
-            for (Transaction.Queued queued : transaction.queue()) {
+            for (Transaction.Queued queued : transaction) {
                 Execution.of(call)
                         .runNested(
                                 queued.command(), queued.request(), call.reply(), Acl.Origin.EXEC);

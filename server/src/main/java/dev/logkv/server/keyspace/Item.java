@@ -241,7 +241,7 @@ public final class Item {
 
     /** Has the clients that wait for this key check their conditions, as saving it does. */
     public void signal() {
-        keyspace().events().add(new KeyEvent.Signaled(key()));
+        keyspace().report(new KeyEvent.Signaled(key()), name);
     }
 
     /** Deletes the key and its elements. Returns whether it was stored. */
@@ -307,7 +307,7 @@ public final class Item {
 
     /** Reports a keyspace event; see {@link KeyEvent.Notification}. */
     public void notify(char eventClass, String event) {
-        keyspace().events().add(new KeyEvent.Notification(eventClass, event, key()));
+        keyspace().report(new KeyEvent.Notification(eventClass, event, key()), name);
     }
 
     /** Reports that fields of this hash were deleted for their deadlines. */
@@ -424,7 +424,7 @@ public final class Item {
             database.reindexFields(entryKey, storedFieldDeadline, earliestFieldDeadline());
             storedFieldDeadline = earliestFieldDeadline();
         }
-        keyspace().events().add(new KeyEvent.Modified(key()));
+        keyspace().report(new KeyEvent.Modified(key()), name);
         if (nowStored != stored) {
             keyspace().countKey(nowStored ? 1 : -1);
         }

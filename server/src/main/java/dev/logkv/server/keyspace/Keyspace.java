@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class Keyspace {
 
     private static final byte[] PARTITIONS_KEY = Text.bytes("partitions");
     private static final byte[] LAST_ID_KEY = Text.bytes("last-id");
+
+    /** The estimated heap overhead of an event. */
+    private static final int EVENT_BYTES = 48;
 
     private final Overlay overlay;
     private final int shards;
@@ -56,6 +60,8 @@ public final class Keyspace {
     private boolean allowsAllDatabases = true;
     private boolean mayRaiseLayout = true;
     private BooleanSupplier hasRoom = () -> true;
+    private Predicate<KeyEvent> isObserved = _ -> true;
+    private long keyBalance;
     private boolean countsLookups;
     private boolean keepsExpired;
     private @Nullable Recency recency;
@@ -240,6 +246,28 @@ public final class Keyspace {
         return events;
     }
 
+    /** Sets which events of keys are worth keeping. The test may run on a shard thread. */
+    public void keepEventsIf(Predicate<KeyEvent> test) {
+        isObserved = test;
+    }
+
+    /** Events wait until a transaction or script has ended, which can cause any number. */
+    void report(KeyEvent event, byte[] name) {
+        if (isObserved.test(event)) {
+            if (overlay.isNested()) {
+                overlay.retain((long) EVENT_BYTES + name.length);
+            }
+            events.add(event);
+        }
+    }
+
+    /**
+     * Returns a count that rises with each key that is created, and falls with each deleted one.
+     */
+    public long keyBalance() {
+        return keyBalance;
+    }
+
     /** Sets whether lookups count as hits and misses, which those of read-only commands do. */
     public void countLookups(boolean counts) {
         countsLookups = counts;
@@ -303,6 +331,7 @@ public final class Keyspace {
     }
 
     void countKey(int more) {
+        keyBalance += more;
         if (recency != null) {
             recency.count(more);
         }
@@ -349,6 +378,7 @@ public final class Keyspace {
         byte[] last = state.get(LAST_ID_KEY);
         long next = last == null ? 1 : ByteBuffer.wrap(last).getLong() + 1;
         state.put(LAST_ID_KEY, Bytes.ofLong(next));
+        overlay.markNew(next);
         return (long) partition(database) << 56 | next;
     }
 

@@ -79,6 +79,13 @@ public final class Layout {
         return new SipHash(fields.getLong(), fields.getLong());
     }
 
+    /** Returns the id of the value that an entry is an element of, without its partition; or 0. */
+    public static long idOf(String bucket, byte[] key) {
+        return bucket.equals(ELEMENTS) || bucket.equals(SCORES)
+                ? ByteBuffer.wrap(key).getLong() << Byte.SIZE >>> Byte.SIZE
+                : 0;
+    }
+
     /** Sets the marker to the newest version. */
     public static void raise(Overlay overlay) {
         BucketView state = overlay.bucket(STATE);

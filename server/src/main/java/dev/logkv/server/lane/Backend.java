@@ -29,6 +29,11 @@ public interface Backend {
     /** Returns whether the current round must not write, and others change the store meanwhile. */
     boolean isFollower();
 
+    /** Returns the index of its shard; 0 for a standalone store. */
+    default int shard() {
+        return 0;
+    }
+
     /** Returns the slots whose keys the store has now. A split narrows them. */
     default SlotRange slots() {
         return SlotRange.ALL;

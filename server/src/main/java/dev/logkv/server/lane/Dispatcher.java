@@ -101,7 +101,10 @@ final class Dispatcher {
             // The shard has split since the request was routed.
             case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
                     client.input().hold(new Pending(run, null));
+            case Run run when run.place() == Retry.Place.THREAD && lane.mayOffload(client, run) ->
+                    awaitThread(client, run);
             case Run run -> run(client, run, null);
+            case Request.Gathered(Gather gather) -> outbox.end(client, gather);
             case Answer answer -> outbox.reply(client, answer.writer());
             case Refusal refusal -> outbox.error(client, refusal.error());
         }
@@ -144,11 +147,19 @@ final class Dispatcher {
         Branch branch = client.branch();
         long replyBytesMax = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
         Attempt attempt = attempt(client, null, request, readyKey, replyBytesMax);
-        if (attempt.isPostponed()) {
-            Objects.requireNonNull(branch).postpone(attempt.execution().repetition());
+        if (attempt.execution().movesToThread()) {
+            awaitThread(client, attempt.execution().postponed());
+        } else if (attempt.isPostponed()) {
+            Objects.requireNonNull(branch).postpone(attempt.execution().postponed());
         } else {
             conclude(attempt);
         }
+    }
+
+    /** Leaves a request to the next round's offload. */
+    private void awaitThread(Client client, Run request) {
+        client.input().hold(new Pending(request, lane));
+        keyspace.overlay().markRoundFull();
     }
 
     /**
@@ -212,6 +223,9 @@ final class Dispatcher {
     /** Queues an attempt's reply or begins its wait, and handles the keyspace's events. */
     void conclude(Attempt attempt) {
         Execution execution = attempt.execution();
+        if (execution.inlineReads() > 0) {
+            statistics.add(Counter.TOTAL_INLINE_READS, execution.inlineReads());
+        }
         if (attempt.miss() != null) {
             parking.park(lane, execution, attempt.miss(), attempt.nanos());
             return;
@@ -231,9 +245,16 @@ final class Dispatcher {
         Dependence onLeader = dependenceOnLeader(request, wrote);
         if (onLeader != null) {
             client.session().markUsedLeader();
+            if (wrote) {
+                client.markWritten(lane.shard());
+            }
         }
         Dependence dependence =
-                onLeader == null && attempt.usedPending() ? Dependence.PENDING_WRITES : onLeader;
+                onLeader == null
+                                && (attempt.usedPending()
+                                        || (roundHasWrites && !execution.deferred().isEmpty()))
+                        ? Dependence.PENDING_WRITES
+                        : onLeader;
         // A reply is right even if an expired key is not deleted, but that key's event is not.
         outbox.setDependence(roundHasWrites ? dependence : onLeader);
         CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
@@ -245,8 +266,10 @@ final class Dispatcher {
             reply.truncate(from);
             block(client, request, wait);
         } else if (gather != null) {
-            outbox.endPart(client, gather, from);
+            outbox.endPart(client, gather, from, execution.deferred());
             client.input().hold(new Pending(request.withoutRetry(), null));
+        } else if (!execution.deferred().isEmpty()) {
+            outbox.endLarge(client, from, execution.deferred());
         } else {
             outbox.end(client, request.command(), from, attempt.to());
             if (wrote) {

@@ -7,8 +7,10 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Gather;
+import dev.logkv.server.connection.LargeReply;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
+import dev.logkv.server.connection.Retry.Place;
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Slots;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Caller}.
  */
 public final class Execution implements ClientCaller {
+    /** A request with more commands would take too long to repeat for each read. */
+    private static final int PARKING_COMMANDS_MAX = 1 << 14;
+
     private final Lane lane;
     private final Savepoints savepoints;
     private final Client client;
@@ -52,6 +57,20 @@ public final class Execution implements ClientCaller {
     private boolean hasWritten;
     private boolean mayPark;
     private int commandCount;
+    private int inlineReads;
+
+    /** Whether it runs on the event loop, but could start again on a shard thread. */
+    private boolean mayMove;
+
+    /** Where it runs next, if it was postponed for the size of its writes. */
+    private @Nullable Place nextPlace;
+
+    private SpaceCheck.@Nullable Script script;
+
+    /** Null unless a read has been deferred. */
+    private @Nullable List<LargeReply.Part> deferred;
+
+    private DeferredReads.@Nullable View view;
 
     /** The innermost command that has missed the cache, if the request is to park. */
     private @Nullable Step missed;
@@ -76,6 +95,7 @@ public final class Execution implements ClientCaller {
         this.request = request;
         session = copy == null ? client.session() : copy;
         isOffloaded = copy != null;
+        mayMove = !isOffloaded && request.place() != Place.LOOP && lane.mayOffload(client, request);
     }
 
     public static Execution of(Call call) {
@@ -194,6 +214,11 @@ public final class Execution implements ClientCaller {
         undoLog.add(action);
     }
 
+    /** Starts a run of a script, which may have the flag {@code allow-oom}. */
+    public void beginScript(boolean allowsOom) {
+        script = new SpaceCheck.Script(lane.keyspace(), allowsOom);
+    }
+
     /** Changes statistics or a log, unless the request parks and runs the command again. */
     public void record(Runnable change) {
         savepoints.record(change);
@@ -220,11 +245,6 @@ public final class Execution implements ClientCaller {
         return request;
     }
 
-    /** Returns the request for another attempt, with the same random choices. */
-    Run repetition() {
-        return request.retry() == null ? request.with(new Retry(seed)) : request;
-    }
-
     long seed() {
         return seed;
     }
@@ -241,27 +261,90 @@ public final class Execution implements ClientCaller {
     }
 
     boolean mayPark() {
-        return mayPark;
+        return mayPark && commandCount < PARKING_COMMANDS_MAX;
+    }
+
+    void countInlineRead() {
+        inlineReads++;
+    }
+
+    int inlineReads() {
+        return inlineReads;
+    }
+
+    /** Prepares it for several commits, which must not hold up the event loop's other shards. */
+    void beginSpill() {
+        if (mayMove || (isOffloaded && request.place() != Place.THREAD)) {
+            nextPlace = isOffloaded ? Place.LOOP_IF_SMALL : Place.THREAD;
+            throw new Postponed();
+        }
+        mayPark = false;
+    }
+
+    /** Returns the request for the attempt after a postponed one, with the same random choices. */
+    Run postponed() {
+        Run next = request.retry() == null ? request.with(new Retry(seed)) : request;
+        if (nextPlace != null || isOffloaded) {
+            Objects.requireNonNull(next.retry())
+                    .moveTo(Objects.requireNonNullElse(nextPlace, Place.LOOP));
+        }
+        return next;
+    }
+
+    boolean movesToThread() {
+        return nextPlace == Place.THREAD;
+    }
+
+    /** Returns null unless a script has called the running command. */
+    SpaceCheck.@Nullable Script script() {
+        return isInScript() ? script : null;
+    }
+
+    /** Returns the reads that its reply leaves out. */
+    List<LargeReply.Part> deferred() {
+        return deferred == null ? List.of() : deferred;
+    }
+
+    /** Returns the data of the last of them, or null. */
+    DeferredReads.@Nullable View view() {
+        return view;
+    }
+
+    void defer(DeferredReads.View used, LargeReply.Part part) {
+        List<LargeReply.Part> parts = deferred == null ? new ArrayList<>() : deferred;
+        deferred = parts;
+        view = used;
+        parts.add(part);
+        onUndo(
+                () -> {
+                    view = null;
+                    parts.removeLast().read().close();
+                });
     }
 
     /** Makes the rest of the request read inline, because it cannot be undone and repeated. */
     public void forbidParking() {
+        mayMove = false;
         mayPark = false;
     }
 
     /** Notes a command that has missed, before those that enclose it are undone too. */
     void noteMiss(Call call, long commandSeed) {
         if (missed == null) {
-            missed =
-                    new Step(
-                            call.command(),
-                            call.request(),
-                            session.user(),
-                            database(),
-                            nextScanSlot(),
-                            isInScript(),
-                            commandSeed);
+            missed = stepOf(call, commandSeed);
         }
+    }
+
+    Step stepOf(Call call, long commandSeed) {
+        return new Step(
+                call.command(),
+                call.request(),
+                session.user(),
+                database(),
+                nextScanSlot(),
+                isInScript(),
+                knowsRedis72(),
+                commandSeed);
     }
 
     Step missed() {

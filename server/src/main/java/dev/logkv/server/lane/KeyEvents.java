@@ -62,6 +62,18 @@ record KeyEvents(
         tracking.afterEvents(outbox);
     }
 
+    /** Returns whether handling an event may do anything. A shard thread may call this. */
+    boolean isObserved(KeyEvent event) {
+        return switch (event) {
+            case KeyEvent.Modified(Key key) ->
+                    tracking.isActive() || watches.has(key) || blocked.mayWake(event);
+            case KeyEvent.Notification(char eventClass, _, _) ->
+                    eventClass == 'x' || eventClass == 'e' || publisher.announces(eventClass);
+            case KeyEvent.Signaled _ -> blocked.mayWake(event);
+            default -> true;
+        };
+    }
+
     /** Returns whether a key exists, without changing anything. An unreadable one does not. */
     private boolean exists(Key key) {
         try {

@@ -5,6 +5,8 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.measure.LatencySpikes;
@@ -181,6 +183,7 @@ public final class Lane implements Owner {
                         parking,
                         statistics,
                         failures);
+        keyspace.keepEventsIf(events::isObserved);
         var tally = new Tally(statistics, node.slowLog(), monitors);
         var savepoints =
                 new Savepoints(
@@ -193,7 +196,6 @@ public final class Lane implements Owner {
                         tracking,
                         timer,
                         tally,
-                        parking,
                         statistics,
                         failures);
         dispatcher =
@@ -353,15 +355,30 @@ public final class Lane implements Owner {
         return isOffloaded;
     }
 
+    /** A request that commits in parts gets a thread even if the node has been given none. */
+    boolean prefersThread(Run request) {
+        return request.place() == Retry.Place.THREAD
+                || (request.place() == Retry.Place.ANY && threads.isEnabled());
+    }
+
     /**
      * A store with all keys has no other to run beside. Monitors expect one order of execution. A
      * stall's timer asks the committer for room, as a shard thread would.
      */
-    boolean mayOffload() {
+    boolean mayOffload(Client client, Run request) {
         return keyspace.isPartial()
-                && threads.isEnabled()
                 && monitors.isEmpty()
-                && !pause.isActive();
+                && !pause.isActive()
+                && isLocal(client, request);
+    }
+
+    /** If the shard has split since the request was routed, the dispatcher has it routed again. */
+    boolean isLocal(Client client, Run request) {
+        return request.isShardLocal(client.session()) && request.shard().equals(keyspace.slots());
+    }
+
+    int shard() {
+        return backend.shard();
     }
 
     Keyspace keyspace() {

@@ -102,7 +102,7 @@ final class Offload {
      */
     boolean takes(Client client, Run request) {
         return turns.isEmpty()
-                ? lane.mayOffload() && canRun(client, request)
+                ? lane.prefersThread(request) && lane.mayOffload(client, request)
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
 
@@ -110,7 +110,9 @@ final class Offload {
     int add(Client client, long queuedNanos, Run first, int countMax) {
         var turn = new Turn(client, queuedNanos);
         client.input().hold(new Pending(first, lane));
-        if (canRun(client, first)) {
+        if (first.place() != Retry.Place.LOOP
+                && first.place() != Retry.Place.LOOP_IF_SMALL
+                && lane.isLocal(client, first)) {
             Branch branch = client.branch();
             turn.replyBytesLeft = branch == null ? Long.MAX_VALUE : branch.roomBytes();
             turn.session = client.session().copy();
@@ -210,9 +212,7 @@ final class Offload {
             client.session().setLastCommand(command);
         }
         if (attempt.isPostponed()) {
-            Run repetition = attempt.execution().repetition();
-            Objects.requireNonNull(repetition.retry()).keepOnLoop();
-            client.input().hold(new Pending(repetition, lane));
+            client.input().hold(new Pending(attempt.execution().postponed(), lane));
             return false;
         }
         if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
@@ -254,14 +254,5 @@ final class Offload {
                 && keyspace.overlay().bytes() < roundBytesMax
                 && !keyspace.overlay().isRoundFull()
                 && lane.outbox().replies().position() + messageBytes < roundBytesMax;
-    }
-
-    /** If the shard has split since the request was routed, the dispatcher has it routed again. */
-    private boolean canRun(Client client, Run request) {
-        Retry retry = request.retry();
-        return request.isShardLocal(client.session())
-                && request.shard().equals(keyspace.slots())
-                && Parking.mayPark(request)
-                && (retry == null || !retry.needsLoop());
     }
 }

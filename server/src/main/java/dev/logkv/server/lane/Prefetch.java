@@ -62,7 +62,7 @@ final class Prefetch {
     void addTransaction() {
         Transaction transaction = client.session().transaction();
         if (transaction != null) {
-            transaction.queue().forEach(queued -> addCommand(queued.command(), queued.request()));
+            transaction.forEach(queued -> addCommand(queued.command(), queued.request()));
         }
     }
 

@@ -41,16 +41,21 @@ final class Publisher {
         call.keyspace().overlay().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
         call.defer(
                 () -> {
-                    if (forward(publication)) {
+                    if (forward(publication, cluster)) {
                         PubSub.deliver(audiences, publication, outbox);
                     }
                 });
         return audiences.stream().mapToLong(audience -> audience.clients().size()).sum();
     }
 
+    /** Returns whether a class of events is published. Any thread may call this. */
+    boolean announces(char eventClass) {
+        return pubSub.notifications().has(eventClass);
+    }
+
     void notify(KeyEvent.Notification event) {
         for (Publication publication : pubSub.publicationsOf(event)) {
-            if (forward(publication)) {
+            if (forward(publication, pubSub.hasLocalEvents() ? null : cluster)) {
                 deliver(publication);
             }
         }
@@ -66,14 +71,15 @@ final class Publisher {
      * lane must deliver it itself. An outbox that is too full to forward a message disconnects its
      * receivers when it does.
      */
-    private boolean forward(Publication publication) {
-        Cluster others = cluster;
+    private boolean forward(Publication publication, @Nullable Cluster others) {
         boolean isForwarded =
-                others != null
+                cluster != null
                         && outbox.forward(
                                 publication,
                                 committed -> {
-                                    others.publish(committed);
+                                    if (others != null) {
+                                        others.publish(committed);
+                                    }
                                     if (home != null) {
                                         home.deliver(committed, () -> {});
                                     }

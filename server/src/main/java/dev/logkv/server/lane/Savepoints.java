@@ -29,11 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command that misses the cache is undone in the same way, and is not counted. If its request
  * may park, the miss is passed on. Otherwise the command runs again at once, and waits for the
- * disk. So does one that writes more than a commit takes; it then spills to the {@link UndoLog}.
+ * disk. So does one that writes more than a commit takes; it then spills to the {@link UndoLog},
+ * and so does the transaction or script that it is part of.
  */
 final class Savepoints {
     private final Keyspace keyspace;
-    private final @Nullable Evictor evictor;
+    private final SpaceCheck space;
+    private final DeferredReads reads;
     private final Backend backend;
     private final UndoLog undoLog;
     private final Outbox outbox;
@@ -42,7 +44,7 @@ final class Savepoints {
     private final CommandTimer timer;
     private final Tally tally;
     private final Executor recorder = this::record;
-    private final Parking parking;
+
     private final Statistics statistics;
     private final Failures failures;
 
@@ -56,11 +58,11 @@ final class Savepoints {
             Tracking tracking,
             CommandTimer timer,
             Tally tally,
-            Parking parking,
             Statistics statistics,
             Failures failures) {
         this.keyspace = keyspace;
-        this.evictor = evictor;
+        space = new SpaceCheck(backend, evictor, keyspace);
+        reads = new DeferredReads(keyspace, outbox.replies(), failures);
         this.backend = backend;
         this.undoLog = undoLog;
         this.outbox = outbox;
@@ -68,7 +70,7 @@ final class Savepoints {
         this.tracking = tracking;
         this.timer = timer;
         this.tally = tally;
-        this.parking = parking;
+
         this.statistics = statistics;
         this.failures = failures;
     }
@@ -99,7 +101,8 @@ final class Savepoints {
             tally.discard();
             return miss;
         }
-        parking.readInline(() -> attempt(execution, call, seed, false));
+        execution.countInlineRead();
+        CacheOnly.suspend(() -> attempt(execution, call, seed, false));
         return null;
     }
 
@@ -108,6 +111,9 @@ final class Savepoints {
         call.reply().postponeAbove(replyBytesMax);
         try {
             return invoke(execution, call);
+        } catch (Postponed e) {
+            tally.discard();
+            throw e;
         } finally {
             call.reply().postponeAbove(Long.MAX_VALUE);
         }
@@ -130,6 +136,12 @@ final class Savepoints {
                 execution.requireLoop();
                 acl.authorize(execution.client(), command, request, origin, recorder);
             }
+            // A script's commands can spill only that script's writes.
+            if (command.has(Flag.RUNS_SCRIPT)
+                    && keyspace.overlay().isCrowded()
+                    && keyspace.mayRaiseLayout()) {
+                spillEnclosing(execution);
+            }
             miss = invoke(execution, new Call(command, request, execution, keyspace, reply, null));
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
@@ -142,7 +154,7 @@ final class Savepoints {
         if (miss != null) {
             throw miss;
         }
-        if (!execution.mayPark() || tally.isFull()) {
+        if (tally.isFull()) {
             execution.requireLoop();
             forbidParking(execution);
         }
@@ -188,21 +200,27 @@ final class Savepoints {
         long hits = keyspace.hits();
         long misses = keyspace.misses();
         long writes = overlay.writes();
+        long bytes = overlay.bytes();
         long startNanos = timer.nanos();
         overlay.begin();
         if (spills) {
             overlay.spillTo(undoLog);
+        } else if (command.has(Flag.GROWS) && maySpill(command)) {
+            overlay.overflowEarly();
         }
         keyspace.seedRandom(seed);
         keyspace.countLookups(command.has(Flag.READONLY));
-        keyspace.markUses(evictor != null && !execution.session().isNoTouch());
+        keyspace.markUses(space.evictor() != null && !execution.session().isNoTouch());
         try {
-            command.run(call);
+            reads.run(execution, call, seed);
             if (execution.session().tracker() != null) {
                 tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
             }
             if (overlay.writes() != writes) {
-                afterWrites(execution, command, overlay);
+                space.afterWrites(command, execution.script(), overlay.bytes() - bytes);
+                if (command.has(Flag.WRITE)) {
+                    execution.markWritten();
+                }
             }
             overlay.release();
         } catch (RuntimeException | Error e) {
@@ -210,19 +228,20 @@ final class Savepoints {
             overlay.rollBack();
             events.subList(eventCount, events.size()).clear();
             execution.undoTo(undoCount);
-            if (e instanceof CacheMiss
-                    || e instanceof Postponed
-                    || (!spills && shouldSpill(command))) {
+            boolean mustSpill = !spills && overlay.hasOverflowed() && maySpill(command);
+            if (e instanceof CacheMiss || e instanceof Postponed || mustSpill) {
                 call.reply().truncate(from);
                 keyspace.resetLookups(hits, misses);
                 if (e instanceof CacheMiss miss) {
                     return miss;
                 }
-                if (e instanceof Postponed || execution.isOffloaded()) {
-                    tally.discard();
+                if (!mustSpill) {
                     throw new Postponed();
                 }
-                forbidParking(execution);
+                execution.beginSpill();
+                if (execution.isNested()) {
+                    spillEnclosing(execution);
+                }
                 CacheOnly.suspend(() -> attempt(execution, call, seed, true));
                 return null;
             }
@@ -241,10 +260,14 @@ final class Savepoints {
                 && session.permits(command, request);
     }
 
-    private boolean shouldSpill(Command command) {
-        return keyspace.overlay().hasOverflowed()
-                && keyspace.mayRaiseLayout()
-                && command.usesOnlyItsCall();
+    private boolean maySpill(Command command) {
+        return keyspace.mayRaiseLayout() && command.usesOnlyItsCall();
+    }
+
+    /** Moves what the running transaction or script has written so far to the store. */
+    private void spillEnclosing(Execution execution) {
+        execution.beginSpill();
+        CacheOnly.suspend(() -> keyspace.overlay().spill(undoLog));
     }
 
     private void count(Execution execution, Call call, long startNanos) {
@@ -259,21 +282,5 @@ final class Savepoints {
     private void forbidParking(Execution execution) {
         execution.forbidParking();
         tally.release();
-    }
-
-    private void afterWrites(Execution execution, Command command, Overlay overlay) {
-        if (command.has(Flag.GROWS)) {
-            if (evictor != null) {
-                evictor.checkNotFull();
-            }
-            if (!backend.committer().hasRoomFor(overlay.bytes())
-                    && (evictor == null || !evictor.expectsRoomFor(overlay.bytes()))) {
-                throw Failures.diskFull();
-            }
-            overlay.markGrowing();
-        }
-        if (command.has(Flag.WRITE)) {
-            execution.markWritten();
-        }
     }
 }

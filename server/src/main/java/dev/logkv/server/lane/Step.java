@@ -22,12 +22,13 @@ record Step(
         int database,
         int nextScanSlot,
         boolean isInScript,
+        boolean knowsRedis72,
         long seed)
         implements Caller {
 
     /** Returns a command that has not begun, and whose seed is therefore unknown. */
     static Step ahead(Command command, byte[][] arguments, User user, int database) {
-        return new Step(command, arguments, user, database, 0, false, 0);
+        return new Step(command, arguments, user, database, 0, false, false, 0);
     }
 
     /** Returns whether its handler uses nothing but its call, and can thus run on any thread. */

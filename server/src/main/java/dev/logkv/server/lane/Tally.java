@@ -11,7 +11,9 @@ import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.SlowLog;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * again. During an {@link Offload} it holds all records back, for the event loop.
  */
 final class Tally {
-    // A request that exceeds either limit no longer parks, which bounds the memory.
+    /** More calls of one request are held as a sum for each command. */
     private static final int CALLS_MAX = 1 << 14;
+
+    /** A request with more other records cannot be repeated, which bounds the memory. */
     private static final int OTHERS_MAX = 1 << 8;
 
     private final Statistics statistics;
@@ -88,6 +92,9 @@ final class Tally {
 
     /** Records a nested execution at the next {@link #release}. */
     void hold(Call call, long elapsedNanos) {
+        if (calls - keptCalls == CALLS_MAX) {
+            sumUp();
+        }
         if (calls == nanos.length) {
             commands = Arrays.copyOf(commands, 2 * calls + 1);
             nanos = Arrays.copyOf(nanos, 2 * calls + 1);
@@ -108,7 +115,7 @@ final class Tally {
     }
 
     boolean isFull() {
-        return calls >= CALLS_MAX || others.size() >= OTHERS_MAX;
+        return others.size() >= OTHERS_MAX;
     }
 
     /** Makes the records that are held back. */
@@ -130,6 +137,21 @@ final class Tally {
     void discard() {
         calls = keptCalls;
         others.subList(keptOthers, others.size()).clear();
+    }
+
+    private void sumUp() {
+        var sums = new HashMap<Command, LongSummaryStatistics>();
+        for (; calls > keptCalls; calls--) {
+            sums.computeIfAbsent(
+                            Objects.requireNonNull(commands[calls - 1]),
+                            _ -> new LongSummaryStatistics())
+                    .accept(nanos[calls - 1]);
+        }
+        others.add(
+                () ->
+                        sums.forEach(
+                                (command, sum) ->
+                                        count(command, (int) sum.getCount(), sum.getSum())));
     }
 
     private void keep(Call call, long elapsedNanos) {
@@ -161,6 +183,6 @@ final class Tally {
         statistics.add(Counter.TOTAL_COMMANDS_PROCESSED, count);
         statistics.add(command, CommandCounter.CALLS, count);
         statistics.add(command, CommandCounter.NANOS, elapsedNanos);
-        statistics.addDuration(command, elapsedNanos, count);
+        statistics.addDuration(command, count > 1 ? elapsedNanos / count : elapsedNanos, count);
     }
 }

@@ -12,8 +12,8 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Write;
-import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * finds at its start are thus those of an unfinished command, after a crash, a failover or a failed
  * commit. They are undone, newest first, before anything is read.
  *
- * <p>The event loop waits for these commits, so no other command sees the state between them.
+ * <p>The command waits for these commits, so no other of its lane sees the state between them.
  * Followers do, and therefore serve no reads while there is a record.
  */
 final class UndoLog implements Spill {
@@ -41,6 +41,9 @@ final class UndoLog implements Spill {
 
     /** A record ends after the old value with which it reaches this size. */
     private static final int RECORD_BYTES = 256 << 10;
+
+    /** A commit also ends after the write with which it reaches this size. */
+    private static final int PART_BYTES = 1 << 20;
 
     private final Backend backend;
     private final @Nullable Evictor evictor;
@@ -130,13 +133,21 @@ final class UndoLog implements Spill {
     }
 
     @Override
-    public void write(String bucket, List<Write> writes) {
+    public void write(String bucket, List<Write> writes, long firstNewId) {
         Bucket stored = store().findBucket(bucket);
+        long partBytesMax = Math.min(PART_BYTES, backend.committer().bytesMax() / 4);
         for (int from = 0, to = 0; from < writes.size(); from = to) {
             var replaced = new ArrayList<Write>();
-            for (long bytes = 0; to < writes.size() && bytes < RECORD_BYTES; to++) {
+            long newBytes = 0;
+            for (long bytes = 0;
+                    to < writes.size() && bytes < RECORD_BYTES && newBytes < partBytesMax;
+                    to++) {
+                newBytes += writes.get(to).bytes();
                 byte[] key = writes.get(to).key();
-                byte[] value = stored == null ? null : stored.get(key);
+                byte[] value =
+                        stored == null || Layout.idOf(bucket, key) >= firstNewId
+                                ? null
+                                : stored.get(key);
                 replaced.add(new Write(key, value, Write.NO_DEADLINE, 0));
                 bytes += value == null ? 0 : value.length;
             }
@@ -159,26 +170,29 @@ final class UndoLog implements Spill {
     private void append(String bucket, List<Write> writes, byte[] record) {
         // An old and a new value that are both large would need too much memory in one commit.
         boolean isLarge = record.length > backend.committer().bytesMax() / 2;
-        Overlay part = part(bucket, isLarge ? List.of() : writes);
-        Layout.raise(part);
-        part.bucket(Layout.STATE).put(key(recordCount), record);
+        Overlay state = newState();
+        Layout.raise(state);
+        state.bucket(Layout.STATE).put(key(recordCount), record);
         recordBytes += record.length;
-        commitNew(part);
+        commitNew(effects(state, bucket, isLarge ? List.of() : writes, true));
         recordCount++;
         if (isLarge) {
-            commitNew(part(bucket, writes));
+            commitNew(effects(newState(), bucket, writes, true));
         }
     }
 
-    private void commitNew(Overlay part) {
+    private void commitNew(Effects part) {
         partBytes += part.bytes();
         if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)
                 && (evictor == null || !evictor.expectsRoomFor(partBytes))) {
+            if (overlay.mayPostpone()) {
+                throw new Postponed(); // on the event loop, it may fit into one commit
+            }
             throw CommandException.abort(
                     "DISKFULL the disk has no room for so large a change; nothing was changed. Smaller deletes still work");
         }
         try {
-            part.markGrowing();
+
             commit(part);
         } catch (RuntimeException | Error e) {
             CommandException error = fail(e);
@@ -199,10 +213,9 @@ final class UndoLog implements Spill {
         }
         for (long number = end - 1; number >= position; number--) {
             UndoRecord record = UndoRecord.decode(Objects.requireNonNull(state.get(key(number))));
-            Overlay part = part(record.bucket(), record.writes());
-
-            part.bucket(Layout.STATE).delete(key(number));
-            commit(part);
+            Overlay changes = newState();
+            changes.bucket(Layout.STATE).delete(key(number));
+            commit(effects(changes, record.bucket(), record.writes(), false));
         }
     }
 
@@ -219,8 +232,7 @@ final class UndoLog implements Spill {
         }
     }
 
-    private void commit(Overlay part) {
-        Effects effects = part.drain();
+    private void commit(Effects effects) {
         if (evictor != null) {
             evictor.count(effects);
         }
@@ -228,12 +240,24 @@ final class UndoLog implements Spill {
         statistics.reportProgress();
     }
 
-    private Overlay part(String bucket, List<Write> writes) {
-        var part = new Overlay(store(), Long.MAX_VALUE);
-        part.begin();
-        BucketView view = part.bucket(bucket);
-        writes.forEach(write -> view.write(write.key(), write.value(), write.deadline()));
-        return part;
+    private Overlay newState() {
+        var state = new Overlay(store(), Long.MAX_VALUE);
+        state.begin();
+        return state;
+    }
+
+    /** Returns the changes of the state together with some writes to a bucket. */
+    private static Effects effects(
+            Overlay state, String bucket, List<Write> writes, boolean grows) {
+        long bytes = state.bytes() + 3L * bucket.length();
+        for (Write write : writes) {
+            bytes += write.bytes();
+        }
+        var changes = new ArrayList<>(state.drain().buckets());
+        if (!writes.isEmpty()) {
+            changes.addFirst(new Effects.Changes(bucket, List.of(), writes));
+        }
+        return new Effects(changes, bytes, grows, false);
     }
 
     /** Fails the round. The next one finds out what was stored. */

@@ -2,19 +2,25 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Key;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /** The keys of one lane that clients watch. */
 final class Watches {
-    private final Map<Key, Set<WatchedKeys>> byKey = new HashMap<>();
+    /** Concurrent only for {@link #has}. */
+    private final Map<Key, Set<WatchedKeys>> byKey = new ConcurrentHashMap<>();
 
     boolean isEmpty() {
         return byKey.isEmpty();
+    }
+
+    /** Returns whether a client watches a key. Any thread may call this. */
+    boolean has(Key key) {
+        return !byKey.isEmpty() && byKey.containsKey(key);
     }
 
     void add(WatchedKeys watcher, Key key, boolean exists, long deadline) {

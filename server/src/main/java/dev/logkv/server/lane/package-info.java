@@ -23,7 +23,8 @@
  * <p>Commands are thus serial, and {@code INCR}, {@code EXEC} and scripts need no locks or retries.
  * Rounds do not overlap, because the next one would read writes whose commit can still fail. A
  * command that writes more than fits into a commit after a full round <i>spills</i> to the store,
- * and {@code UndoLog} keeps it atomic.
+ * and {@code UndoLog} keeps it atomic. A read with a large reply leaves the round with a snapshot,
+ * and {@code DeferredReads} keeps it at its place in the order.
  *
  * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
  * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code
@@ -39,6 +40,9 @@
  *   <li>a request needs the node, or more than a thread's share of the memory. It is undone like
  *       one that parks ({@link dev.logkv.server.spi.Postponed}).
  * </ul>
+ *
+ * <p>A request that must spill is undone on the loop too, and moves to the next offload, where it
+ * may.
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a
@@ -82,7 +86,8 @@
  * members. Scripts are not rehearsed, because loaders have no interpreter; the command that has
  * missed is, so a script parks once for each read that its declared keys do not cover.
  *
- * <p>What cannot park reads <i>inline</i>, on the event loop, and is counted for {@code INFO}:
+ * <p>What cannot park reads <i>inline</i>, on the thread that runs it, and is counted for {@code
+ * INFO}:
  *
  * <ul>
  *   <li>a request that has parked too often, or reads more than a rehearsal may, such as {@code

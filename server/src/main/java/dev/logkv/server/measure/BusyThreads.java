@@ -12,6 +12,11 @@ public final class BusyThreads {
         sinceNanos.put(Thread.currentThread(), nanos);
     }
 
+    /** Restarts the time of the calling thread, and returns whether that is busy. */
+    public boolean renew(long nanos) {
+        return sinceNanos.replace(Thread.currentThread(), nanos) != null;
+    }
+
     public void end() {
         sinceNanos.remove(Thread.currentThread());
     }

@@ -96,9 +96,11 @@ public final class Statistics {
         progressListener = listener;
     }
 
-    /** Reports that the event loop is not stuck, although a long command occupies it. */
+    /** Reports that the calling thread is not stuck, although a long command occupies it. */
     public void reportProgress() {
-        progressListener.run();
+        if (!busyThreads.renew(System.nanoTime())) {
+            progressListener.run();
+        }
     }
 
     public BusyThreads busyThreads() {

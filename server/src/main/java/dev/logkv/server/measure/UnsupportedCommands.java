@@ -55,6 +55,19 @@ public final class UnsupportedCommands {
         }
     }
 
+    /** Logs, once for each command, that it was refused because scripts are disabled. */
+    public synchronized void logDisabledScript(String name, String address) {
+        if (logged.add(name)) {
+            LOG.log(
+                    Level.WARNING,
+                    "a client ("
+                            + address
+                            + ") sent '"
+                            + name
+                            + "', but scripts are disabled; start the server with --scripts to enable them");
+        }
+    }
+
     /** Returns the entries, the most recently sent first. */
     public synchronized List<Entry> latest() {
         return List.copyOf(entries.values());

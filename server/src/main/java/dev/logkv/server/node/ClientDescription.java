@@ -33,7 +33,7 @@ public final class ClientDescription {
                 pubSub.channels().countOf(client),
                 pubSub.patterns().countOf(client),
                 pubSub.shardChannels().countOf(client),
-                transaction == null ? -1 : transaction.queue().size(),
+                transaction == null ? -1 : transaction.size(),
                 client.input().queuedBytes(),
                 transaction == null ? 0 : transaction.bytes(),
                 client.output().unreadBytes(),

@@ -45,7 +45,7 @@ public record Node(
             UserSource users) {
         var clock = new WallClock(time);
         var statistics = new Statistics();
-        var clients = new Clients(limits, statistics, clock);
+        var clients = new Clients(limits, statistics, clock, loop);
         var pubSub = new PubSub(cluster, sentinelName != null);
         var tracking = new Tracking(clients, limits.commandBytesMax());
         var monitors = new Monitors(clients, loop);

@@ -23,13 +23,14 @@ public final class PubSub {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Audience(String kind, byte @Nullable [] pattern, List<Client> clients) {}
 
-    /** The channel on which Sentinel clients learn of a new primary. */
-    public static final String SWITCH_CHANNEL = "+switch-master";
+    /** The pattern with which a client may listen to a sentinel. */
+    public static final String EVERYTHING = "*";
 
     private static final byte[] LINE_END = Text.bytes("\r\n");
 
     private final @Nullable Cluster cluster;
     private final boolean isSentinel;
+    private volatile boolean hasLocalEvents;
     private final Subscriptions channels = new Subscriptions(true);
     private final Subscriptions patterns = new Subscriptions(true);
     private final Subscriptions shardChannels = new Subscriptions(true);
@@ -45,9 +46,33 @@ public final class PubSub {
 
     /** Fails if a client could redirect other clients, and their passwords, with a message. */
     public void checkChannel(byte[] channel) {
-        if (isSentinel && Arrays.equals(channel, Text.bytes(SWITCH_CHANNEL))) {
-            throw new CommandException("ERR only the server may publish to " + SWITCH_CHANNEL);
+        if (isOfSentinel(channel)) {
+            throw new CommandException("ERR only the server may publish to " + Text.of(channel));
         }
+    }
+
+    public boolean isOfSentinel(byte[] channel) {
+        return isSentinel && SentinelChannels.contains(channel);
+    }
+
+    /** Finds out whether a client that subscribes to a pattern means a sentinel's channels. */
+    public void beforePattern(Client client, byte[] pattern) {
+        if (isSentinel && cluster != null && Arrays.equals(pattern, Text.bytes(EVERYTHING))) {
+            Topology current = cluster.topology();
+            String leader = current.shards().getFirst().leader();
+            if (leader != null && !leader.equals(current.self())) {
+                client.session().setSentinelClient(true);
+            }
+        }
+    }
+
+    /** Returns whether keyspace events reach only the subscribers of the node that causes them. */
+    public boolean hasLocalEvents() {
+        return hasLocalEvents;
+    }
+
+    public void setLocalEvents(boolean local) {
+        hasLocalEvents = local;
     }
 
     public Subscriptions channels() {
@@ -128,11 +153,15 @@ public final class PubSub {
         audiences.add(new Audience("message", null, channels.subscribers(channel)));
         for (Bytes pattern : patterns.names()) {
             if (Glob.matches(pattern.array(), channel)) {
+                List<Client> subscribers = patterns.subscribers(pattern.array());
                 audiences.add(
                         new Audience(
                                 "pmessage",
                                 pattern.array(),
-                                patterns.subscribers(pattern.array())));
+                                isSentinel
+                                        ? SentinelChannels.receivers(
+                                                pattern.array(), channel, subscribers)
+                                        : subscribers));
             }
         }
         return audiences;

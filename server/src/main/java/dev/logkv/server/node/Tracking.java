@@ -50,6 +50,7 @@ public final class Tracking {
     private final Map<Bytes, List<Change>> broadcasts = new TreeMap<>();
 
     private boolean databaseReplaced;
+    private volatile boolean isActive;
 
     Tracking(Clients clients, long tableBytesMax) {
         this.clients = clients;
@@ -71,6 +72,7 @@ public final class Tracking {
             tracked.add(client);
             tracker.prefixes().forEach(prefix -> prefixes.subscribe(client, Text.bytes(prefix)));
         }
+        isActive = !tracked.isEmpty();
     }
 
     /** Adds new prefixes to a client's tracker, and returns the action that removes them. */
@@ -88,6 +90,11 @@ public final class Tracking {
 
     public TrackingTable table() {
         return table;
+    }
+
+    /** Returns whether any client has tracking on. Any thread may call this. */
+    public boolean isActive() {
+        return isActive;
     }
 
     public int clientCount() {

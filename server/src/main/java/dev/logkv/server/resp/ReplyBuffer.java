@@ -3,10 +3,11 @@ package dev.logkv.server.resp;
 import dev.logkv.server.spi.Postponed;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +16,29 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ReplyBuffer {
+    /** Copies a part of a long string into an array. */
+    public interface Filler {
+        void fill(int from, int count, byte[] target, int offset);
+    }
+
+    /** Ends a handler whose reply has passed the size that was set with {@link #deferAbove}. */
+    public static final class Deferral extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private Deferral() {
+            super(null, null, false, false);
+        }
+    }
+
     private static final int FIRST_CAPACITY = 1 << 8;
 
     /** A type byte, a 64-bit integer and a line end. */
     private static final int HEADER_BYTES_MAX = 23;
+
+    /** What a short element of an aggregate takes. */
+    private static final int ELEMENT_BYTES = 8;
+
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final int replyBytesMax;
     private final int retainedCapacityMax;
@@ -27,6 +47,22 @@ public final class ReplyBuffer {
     private int replyStart;
     private int allowedBytes;
     private boolean resp3;
+
+    /** The position past which {@link #overflow} runs. */
+    private long overflowPosition = NEVER;
+
+    private BooleanSupplier prefersBuffering = () -> false;
+
+    /** Null unless the buffer passes its content on whenever it has a piece. */
+    private @Nullable ReplyPieces pieces;
+
+    private long passedBytes;
+    private int openMarks;
+
+    /** While arrays are joined, the number of open marks outside them; otherwise -1. */
+    private int joinDepth = -1;
+
+    private long joinedCount;
 
     public ReplyBuffer(int replyBytesMax) {
         this(replyBytesMax, FIRST_CAPACITY);
@@ -43,9 +79,19 @@ public final class ReplyBuffer {
         this.retainedCapacityMax = retainedCapacityMax;
     }
 
+    /** Returns a buffer for one reply of any size. */
+    static ReplyBuffer inPieces(ReplyPieces pieces, boolean resp3) {
+        var buffer = new ReplyBuffer(Integer.MAX_VALUE - HEADER_BYTES_MAX);
+        buffer.pieces = pieces;
+        buffer.overflowPosition = ReplyPieces.PIECE_BYTES;
+        buffer.resp3 = resp3;
+        return buffer;
+    }
+
     /** Starts a top-level reply and returns its position. */
     public int begin(boolean inResp3) {
         resp3 = inResp3;
+        openMarks = 0;
         replyStart = length;
         return length;
     }
@@ -53,6 +99,25 @@ public final class ReplyBuffer {
     /** Makes replies past a size throw {@link Postponed}, if that size is below the limit. */
     public void postponeAbove(long size) {
         allowedBytes = Math.clamp(size, 0, replyBytesMax);
+    }
+
+    /** Throws {@link Deferral} once this much more is written, until {@link #stopDeferring}. */
+    public void deferAbove(long size) {
+        overflowPosition = length + size;
+    }
+
+    public void stopDeferring() {
+        overflowPosition = NEVER;
+    }
+
+    /** Sets the condition under which a reply is deferred only if it exceeds the limit. */
+    public void preferBufferingIf(BooleanSupplier condition) {
+        prefersBuffering = condition;
+    }
+
+    /** Returns the size of the current top-level reply so far. */
+    public int replyBytes() {
+        return length - replyStart;
     }
 
     /** Returns whether the current top-level reply has used half of its limit. */
@@ -131,17 +196,25 @@ public final class ReplyBuffer {
         System.arraycopy(source, from, bytes, start, count);
     }
 
-    /** Writes a bulk string whose content the filler copies into an array, from an offset on. */
-    public void bulk(int count, ObjIntConsumer<byte[]> filler) {
-        int start = blankBulk(count);
-        filler.accept(bytes, start);
+    /** Writes a bulk string whose content a filler provides. */
+    public void bulk(int count, Filler filler) {
+        header('$', count);
+        int partBytes = pieces == null ? count : ReplyPieces.PIECE_BYTES;
+        for (int done = 0; done < count; done += partBytes) {
+            int part = Math.min(count - done, partBytes);
+            reserve(part + 2L);
+            filler.fill(done, part, bytes, length);
+            length += part;
+        }
+        reserve(2);
+        endLine();
     }
 
     /** Writes a bulk string of unknown length, whose parts the source passes to its argument. */
     public void bulkInParts(Consumer<Consumer<byte[]>> source) {
-        int start = length;
+        long start = mark();
         source.accept(this::encoded);
-        int count = length - start;
+        long count = passedBytes + length - start;
         insert(start, () -> header('$', count));
         reserve(2);
         endLine();
@@ -168,7 +241,11 @@ public final class ReplyBuffer {
 
     /** Starts an array. The caller then writes the elements. */
     public void array(long count) {
-        header('*', count);
+        if (openMarks == joinDepth) {
+            joinedCount += count;
+        } else {
+            aggregate('*', count);
+        }
     }
 
     /** Writes a complete array of bulk strings. */
@@ -181,12 +258,12 @@ public final class ReplyBuffer {
 
     /** Starts a map; in RESP2, an array of alternating keys and values. */
     public void map(long pairs) {
-        header(resp3 ? '%' : '*', resp3 ? pairs : 2 * pairs);
+        aggregate(resp3 ? '%' : '*', resp3 ? pairs : 2 * pairs);
     }
 
     /** Starts a set; in RESP2, an array. */
     public void set(long count) {
-        header(resp3 ? '~' : '*', count);
+        aggregate(resp3 ? '~' : '*', count);
     }
 
     /** Starts an out-of-band message; in RESP2, an array. */
@@ -201,16 +278,32 @@ public final class ReplyBuffer {
         length += reply.length;
     }
 
+    /** Returns the place for an {@link #insert}, which must precede those of earlier marks. */
+    public long mark() {
+        openMarks++;
+        return passedBytes + length;
+    }
+
     /**
-     * Writes something before a {@linkplain #position position}. This is for the header of an
-     * aggregate whose length is known only after its elements have been written.
+     * Writes something at the latest {@link #mark}. This is for the header of an aggregate whose
+     * length is known only after its elements have been written.
      */
-    public void insert(int position, Runnable writer) {
+    public void insert(long mark, Runnable writer) {
+        openMarks--;
         int end = length;
+        long outer = overflowPosition;
+        overflowPosition = NEVER;
         writer.run();
+        overflowPosition = outer;
         byte[] inserted = Arrays.copyOfRange(bytes, end, length);
-        System.arraycopy(bytes, position, bytes, position + inserted.length, end - position);
-        System.arraycopy(inserted, 0, bytes, position, inserted.length);
+        if (mark < passedBytes) {
+            length = end;
+            Objects.requireNonNull(pieces).insert(mark, inserted);
+        } else {
+            int position = (int) (mark - passedBytes);
+            System.arraycopy(bytes, position, bytes, position + inserted.length, end - position);
+            System.arraycopy(inserted, 0, bytes, position, inserted.length);
+        }
     }
 
     /**
@@ -220,7 +313,7 @@ public final class ReplyBuffer {
      * @param header then gets their number, and writes what precedes them
      */
     public void countedBulks(Consumer<Consumer<byte[]>> source, LongConsumer header) {
-        int start = length;
+        long start = mark();
         long[] count = {0};
         source.accept(
                 value -> {
@@ -232,9 +325,24 @@ public final class ReplyBuffer {
 
     /** Writes an array whose length is not known in advance. The writer returns that length. */
     public void countedArray(LongSupplier writer) {
-        int start = length;
+        long start = mark();
         long count = writer.getAsLong();
         insert(start, () -> array(count));
+    }
+
+    /** Writes one array with the elements of all arrays that a writer writes. They must be flat. */
+    public void joinArrays(Runnable writer) {
+        countedArray(
+                () -> {
+                    joinDepth = openMarks;
+                    joinedCount = 0;
+                    try {
+                        writer.run();
+                    } finally {
+                        joinDepth = -1;
+                    }
+                    return joinedCount;
+                });
     }
 
     public int position() {
@@ -261,6 +369,22 @@ public final class ReplyBuffer {
         if (bytes.length > retainedCapacityMax) {
             bytes = new byte[FIRST_CAPACITY];
         }
+    }
+
+    /** Passes the rest of a reply in pieces on. */
+    void passOn() {
+        Objects.requireNonNull(pieces).take(passedBytes, bytes, length, openMarks > 0);
+        passedBytes += length;
+        length = 0;
+    }
+
+    /** A count may show at once that the reply is large. */
+    private void aggregate(char type, long count) {
+        long expected = length + Math.min(count, Integer.MAX_VALUE) * ELEMENT_BYTES;
+        if (expected > overflowPosition && pieces == null) {
+            overflow(expected);
+        }
+        header(type, count);
     }
 
     /** Writes the framing of a bulk string and returns where its content starts. */
@@ -306,7 +430,18 @@ public final class ReplyBuffer {
         bytes[length++] = '\n';
     }
 
+    private void overflow(long needed) {
+        if (pieces != null) {
+            passOn();
+        } else if (needed - replyStart > replyBytesMax || !prefersBuffering.getAsBoolean()) {
+            throw allowedBytes < replyBytesMax ? new Postponed() : new Deferral();
+        }
+    }
+
     private void reserve(long more) {
+        if (length + more > overflowPosition) {
+            overflow(length + more);
+        }
         long needed = length + more;
         long limit = (long) replyStart + replyBytesMax;
         if (needed - replyStart > allowedBytes) {

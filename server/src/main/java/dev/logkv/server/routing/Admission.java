@@ -37,6 +37,7 @@ public final class Admission implements Intake {
     private final Owner home;
     private final @Nullable Router router;
     private final boolean hasScripts;
+    private final long transactionBytesMax;
 
     public Admission(
             CommandTable commands,
@@ -45,7 +46,9 @@ public final class Admission implements Intake {
             Statistics statistics,
             Failures failures,
             Lanes lanes,
-            boolean hasScripts) {
+            boolean hasScripts,
+            long transactionBytesMax) {
+        this.transactionBytesMax = transactionBytesMax;
         this.commands = commands;
         this.acl = acl;
         this.pause = pause;
@@ -172,6 +175,9 @@ public final class Admission implements Intake {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }
         if (command.has(Flag.NEEDS_SCRIPTS) && !hasScripts) {
+            statistics
+                    .unsupported()
+                    .logDisabledScript(command.name(), client.transport().remoteAddress());
             throw new CommandException(
                     "ERR scripts are disabled; start the server with --scripts to enable them, or embed it with ServerOptions.Builder.scripts(true)");
         }
@@ -199,7 +205,7 @@ public final class Admission implements Intake {
             if (router != null) {
                 router.checkQueued(client, request);
             }
-            transaction.add(command, request.arguments());
+            transaction.add(command, request.arguments(), transactionBytesMax);
             return new Pending(QUEUED, current == null ? home : current);
         } catch (CommandException e) {
             // Only a pipeline continues without knowing that its keys are not watched. Any other

@@ -117,8 +117,9 @@ public final class Lanes {
         return stopped;
     }
 
-    /** Waits for the shard threads and the disk reads. Call it after the event loop has ended. */
+    /** Waits for the threads of shards, replies and disk reads, after the event loop has ended. */
     public void close() {
+        node.clients().close();
         threads.close();
         parking.close();
     }
@@ -233,6 +234,7 @@ public final class Lanes {
         }
         if (!stopping) {
             node.loop().execute(node.clients()::closeIdle); // a failure must not end the ticks
+            node.loop().execute(node.clients()::closeStalled);
             node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }
         all.forEach(Lane::scheduleSweep);

@@ -74,6 +74,11 @@ final class ReplicaBackend implements Backend {
     }
 
     @Override
+    public int shard() {
+        return replica.shard();
+    }
+
+    @Override
     public SlotRange slots() {
         SlotRange slots = replica.slots();
         return slots == null ? leaders.slotsOf(replica.shard()) : slots;

@@ -37,7 +37,7 @@ public final class RequestSlots {
             if (shards > 1 && request.runs(session, queued -> queued.route().spansShards())) {
                 throw CommandException.notInTransaction(); // it was queued before the first split
             }
-            transaction.queue().forEach(queued -> slots.add(queued.command(), queued.request()));
+            transaction.forEach(queued -> slots.add(queued.command(), queued.request()));
             session.watched().keys().forEach(key -> slots.addKey(key.name()));
         }
         return slots.slot;

@@ -12,7 +12,7 @@ import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Intake;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Pending;
-import dev.logkv.server.connection.Request.Answer;
+import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Database;
@@ -25,8 +25,8 @@ import dev.logkv.server.spi.Topology;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides where a request runs on a node of a cluster: in which lane, or on which other node. */
@@ -210,7 +210,7 @@ final class Router {
                 gather.fail(e.reply());
             }
         }
-        return new Pending(new Answer(gather::writeTo), current == null ? lanes.home() : current);
+        return new Pending(new Request.Gathered(gather), current == null ? lanes.home() : current);
     }
 
     private @Nullable Pending routeScan(
@@ -221,7 +221,7 @@ final class Router {
             @Nullable Owner current) {
         long cursor = ScanOptions.cursor(request.arguments()[1]);
         boolean resumes = cursor != 0 && Database.isCursor(cursor);
-        if (!resumes && covered.isEmpty()) {
+        if (covered.isEmpty()) {
             return redirectAllKeys(client, request);
         }
         int slot = resumes ? Database.slotOf(cursor) : covered.getFirst();
@@ -242,20 +242,19 @@ final class Router {
         return awaitLeader(0, client, request);
     }
 
-    /** Returns the first slots of the shards that this node leads, or else may read. */
+    /** Returns the first slots of the shards for which this node answers; see {@link Roles}. */
     private List<Integer> coveredSlots(Topology topology, Client client, Command command) {
-        List<Integer> led = firstSlots(topology, shard -> topology.self().equals(shard.leader()));
-        return led.isEmpty() && allowsStaleRead(client, command)
-                ? firstSlots(topology, this::isLocal)
-                : led;
-    }
-
-    private static List<Integer> firstSlots(Topology topology, Predicate<Topology.Shard> filter) {
-        return topology.shards().stream()
-                .filter(filter)
-                .map(Topology.Shard::firstSlot)
-                .sorted()
-                .toList();
+        Stream<Topology.Shard> covered;
+        if (allowsStaleRead(client, command)) {
+            var roles = new Roles(topology);
+            Topology.Member master = roles.representedBy(roles.self());
+            covered = master == null ? Stream.empty() : roles.shardsOf(master).stream();
+        } else {
+            covered =
+                    topology.shards().stream()
+                            .filter(shard -> topology.self().equals(shard.leader()));
+        }
+        return covered.map(Topology.Shard::firstSlot).sorted().toList();
     }
 
     /** A replica that does not lead sees no events, so it cannot serve watched keys. */
@@ -271,9 +270,7 @@ final class Router {
                     && onlyFollows();
         }
         return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
-                ? session.watched().keys().isEmpty()
-                        && transaction.queue().stream()
-                                .noneMatch(queued -> queued.command().mayWrite())
+                ? session.watched().keys().isEmpty() && !transaction.has(Command::mayWrite)
                 : command.has(Flag.READONLY);
     }
 

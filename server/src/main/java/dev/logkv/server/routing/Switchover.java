@@ -4,6 +4,7 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.node.PubSub;
+import dev.logkv.server.node.SentinelChannels;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeAddress;
@@ -55,6 +56,13 @@ final class Switchover {
             String message = name + " " + words(former) + " " + words(announced);
             home.deliver(announcement(Text.bytes(message)), () -> {});
         }
+        if (!wasLeading && leads(topology)) {
+            // One of them may be an application that has heard of the election before this node.
+            // The job follows the announcement.
+            pubSub.patterns().subscribers(Text.bytes(PubSub.EVERYTHING)).stream()
+                    .filter(client -> client.session().isSentinelClient())
+                    .forEach(client -> client.submit(_ -> client.disconnect(null)));
+        }
         boolean hasResigned = wasLeading && !leads(topology);
         wasLeading = leads(topology);
         if (hasResigned) {
@@ -87,7 +95,7 @@ final class Switchover {
     }
 
     private static Cluster.Publication announcement(byte[] message) {
-        return new Cluster.Publication(Text.bytes(PubSub.SWITCH_CHANNEL), message, false);
+        return new Cluster.Publication(Text.bytes(SentinelChannels.SWITCH), message, false);
     }
 
     private static String words(NodeAddress address) {

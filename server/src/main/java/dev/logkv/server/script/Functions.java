@@ -82,7 +82,7 @@ public final class Functions {
         List<byte[]> keys = call.arguments(3, end);
         boolean readOnly =
                 new ScriptHeader(library.headerLength(), function.declaration().flags())
-                        .check(call);
+                        .begin(call);
         if (function.hasState()) {
             // No savepoint undoes the library's variables, so the request can only park before.
             keys.forEach(call.database()::load);

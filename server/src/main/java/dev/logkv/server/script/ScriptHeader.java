@@ -2,6 +2,7 @@ package dev.logkv.server.script;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.lane.Execution;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Interpreter;
@@ -55,10 +56,10 @@ record ScriptHeader(int length, Collection<String> flags) {
 
     /**
      * Fails unless a command may run the script, and returns whether the script must not write. One
-     * with this line and without {@code no-writes} has declared that it writes. The flags that lift
-     * Redis's restrictions have no effect.
+     * with this line and without {@code no-writes} has declared that it writes. Of the flags that
+     * lift Redis's restrictions, only {@code allow-oom} has an effect.
      */
-    boolean check(Call call) {
+    boolean begin(Call call) {
         boolean readOnly = call.command().has(Flag.READONLY);
         boolean noWrites = flags.contains("no-writes");
         if (flags.contains("no-cluster") && call.keyspace().isClustered()) {
@@ -69,6 +70,7 @@ record ScriptHeader(int length, Collection<String> flags) {
             throw new CommandException(
                     "ERR Can not execute a script with write flag using *_ro command.");
         }
+        Execution.of(call).beginScript(flags.contains("allow-oom"));
         return readOnly || noWrites;
     }
 

@@ -3,13 +3,9 @@ package dev.logkv.server.script;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
-import dev.logkv.server.keyspace.Key;
-import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Acl;
-import dev.logkv.server.node.NotificationClasses;
-import dev.logkv.server.node.PubSub;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
@@ -19,11 +15,9 @@ import java.util.List;
 
 /** One run of a script: its input, and the commands that it calls inside its own. */
 final class ScriptInvocation implements Interpreter.Invocation {
-    /** The estimated heap overhead of an event. */
-    private static final int EVENT_BYTES = 48;
 
     private final ScriptRules rules;
-    private final PubSub pubSub;
+
     private final Call call;
     private final Execution execution;
     private final List<byte[]> keys;
@@ -33,14 +27,13 @@ final class ScriptInvocation implements Interpreter.Invocation {
 
     ScriptInvocation(
             ScriptRules rules,
-            PubSub pubSub,
             Call call,
             List<byte[]> keys,
             List<byte[]> arguments,
             boolean readOnly,
             ReplyBuffer replies) {
         this.rules = rules;
-        this.pubSub = pubSub;
+
         this.call = call;
         this.execution = Execution.of(call);
         this.keys = keys;
@@ -77,9 +70,11 @@ final class ScriptInvocation implements Interpreter.Invocation {
                     Command command =
                             rules.find(request, "ERR Unknown Redis command called from script");
                     rules.check(command, request, readOnly, slot());
-                    int eventCount = call.keyspace().events().size();
+
                     execution.runNested(command, request, replies, Acl.Origin.SCRIPT);
-                    retainEvents(eventCount, command, request);
+                    if (command.has(Flag.PUBLISHES)) { // the message waits for the script's end
+                        call.keyspace().overlay().retain(RequestParser.heapBytes(request));
+                    }
                 });
     }
 
@@ -121,24 +116,5 @@ final class ScriptInvocation implements Interpreter.Invocation {
             replies.error(e.reply());
         }
         return ByteBuffer.wrap(replies.backingArray(), 0, replies.position());
-    }
-
-    /** Events wait until the script has ended, and a loop can cause any number, even by reading. */
-    private void retainEvents(int from, Command command, byte[][] request) {
-        List<KeyEvent> events = call.keyspace().events();
-        NotificationClasses enabled = pubSub.notifications();
-        events.subList(from, events.size())
-                .removeIf(
-                        event ->
-                                event instanceof KeyEvent.Notification n
-                                        && !enabled.has(n.eventClass()));
-        long bytes = command.has(Flag.PUBLISHES) ? RequestParser.heapBytes(request) : 0;
-        for (int i = from; i < events.size(); i++) {
-            bytes += EVENT_BYTES;
-            if (events.get(i) instanceof KeyEvent.Modified(Key key)) {
-                bytes += key.name().length;
-            }
-        }
-        call.keyspace().overlay().retain(bytes);
     }
 }

@@ -8,7 +8,6 @@ import dev.logkv.server.connection.Limits;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
-import dev.logkv.server.node.PubSub;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
@@ -48,7 +47,7 @@ public final class Scripts {
     private final Interpreter interpreter;
     private final InterpreterPool pool;
     private final ScriptRules rules;
-    private final PubSub pubSub;
+
     private final Statistics statistics;
     private final Failures failures;
     private final long bytesMax;
@@ -70,12 +69,11 @@ public final class Scripts {
     public Scripts(
             IntFunction<Interpreter> factory,
             ScriptRules rules,
-            PubSub pubSub,
             Statistics statistics,
             Failures failures,
             Limits limits) {
         this.rules = rules;
-        this.pubSub = pubSub;
+
         this.statistics = statistics;
         this.failures = failures;
         bytesMax = limits.commandBytesMax();
@@ -178,7 +176,7 @@ public final class Scripts {
 
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
-        boolean readOnly = compiled.header().check(call);
+        boolean readOnly = compiled.header().begin(call);
         byte[] code = compiled.code();
         if (code == null || !Execution.of(call).isOffloaded()) {
             run(call, sha, compiled.script(), readOnly, keys, arguments);
@@ -189,8 +187,7 @@ public final class Scripts {
                     call,
                     sha,
                     loan.script(sha, code, compiled.bytes()),
-                    new ScriptInvocation(
-                            rules, pubSub, call, keys, arguments, readOnly, loan.replies()));
+                    new ScriptInvocation(rules, call, keys, arguments, readOnly, loan.replies()));
         }
     }
 
@@ -207,7 +204,7 @@ public final class Scripts {
                 call,
                 name,
                 script,
-                new ScriptInvocation(rules, pubSub, call, keys, arguments, readOnly, replies));
+                new ScriptInvocation(rules, call, keys, arguments, readOnly, replies));
     }
 
     private void run(

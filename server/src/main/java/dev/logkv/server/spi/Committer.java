@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's only write path. Calls never overlap. They come from the event loop, except that a
- * shard thread may call {@link #hasRoomFor}.
+ * shard thread may call {@link #bytesMax}, {@link #hasRoomFor} and {@link #commitPart}.
  */
 public interface Committer {
 

@@ -1,6 +1,7 @@
 package dev.logkv.server.spi;
 
 import dev.logkv.LogKV;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,14 @@ public interface Replica extends Committer {
      */
     default @Nullable SlotRange slots() {
         return null;
+    }
+
+    /**
+     * Returns a count of the other replicas that are known to have fsynced all that this one has
+     * applied by now. The count rises as they catch up, and is cheap to read.
+     */
+    default IntSupplier trackReplication() {
+        return () -> 0;
     }
 
     /** Returns null if the shard never splits. */

@@ -7,13 +7,14 @@ import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public final class BucketView {
 
     /** More keys are removed with a range tombstone, which every later read must search. */
     public static final int POINT_DELETES_MAX = 32;
+
+    /** A range that is spilled becomes deletions in batches of this many. */
+    private static final int SPILLED_DELETES = 4096;
+
+    /** The order of the writes is kept up for at least this many changes that no scan needs. */
+    private static final int UNUSED_CHANGES_MIN = 1024;
 
     private final Overlay overlay;
     private final String name;
@@ -46,6 +53,9 @@ public final class BucketView {
 
     /** The same writes in key order. Most rounds never scan, so this is built on demand. */
     private @Nullable TreeMap<byte[], Write> sorted;
+
+    /** The changes to it since a scan has used it. */
+    private int unusedChanges;
 
     private @Nullable StoredCursor parked;
 
@@ -210,17 +220,11 @@ public final class BucketView {
         if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
             return;
         }
-        long bytes =
-                headerBytes() + Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
+        long bytes = (long) Write.OVERHEAD_BYTES + from.length + (to == null ? 0 : to.length);
+        long total = headerBytes() + bytes;
         deleted.add(
                 range,
-                undo ->
-                        overlay.beforeChange(
-                                () -> {
-                                    undo.apply();
-                                    gaps.clear();
-                                },
-                                bytes));
+                undo -> overlay.beforeChange(new RestoreRange(this, range, bytes, undo), total));
         if (!writes.isEmpty()) {
             Map<byte[], Write> covered =
                     to == null ? sorted().tailMap(from) : sorted().subMap(from, to);
@@ -242,8 +246,61 @@ public final class BucketView {
                                 && view.equals(this)
                                 && previous == null
                                 && deleted.covering(key.array()) == null
-                                && taken.add(Objects.requireNonNull(writes.remove(key))));
-        return taken.stream().mapToLong(Write::bytes).sum() + headerBytes();
+                                && take(key, taken));
+        return taken.stream().mapToLong(Write::bytes).sum();
+    }
+
+    /** A range that has since been spilled may have removed the write. */
+    private boolean take(Bytes key, List<Write> taken) {
+        Write write = writes.remove(key);
+        return write == null || taken.add(write);
+    }
+
+    /**
+     * Replaces range deletions with deletions of the stored keys, and returns their former size.
+     *
+     * @param undoLog names the ranges, and loses their entries
+     */
+    long takeRanges(List<Overlay.Undo> undoLog, Consumer<List<Write>> target) {
+        var ranges = new ArrayList<RestoreRange>();
+        undoLog.removeIf(
+                undo ->
+                        undo instanceof RestoreRange range
+                                && range.view().equals(this)
+                                && ranges.add(range));
+        ranges.reversed().forEach(RestoreRange::apply);
+        var deletes = new ArrayList<Write>();
+        var merged = new DeletedRanges(); // those of a queue's pops contain each other
+        ranges.forEach(taken -> merged.add(taken.range(), _ -> {}));
+        for (Range range : merged.toList()) {
+            StoredCursor cursor = scanStored(range);
+            if (cursor != null) {
+                deleteAll(cursor, deletes, target);
+            }
+        }
+        target.accept(deletes);
+        return ranges.stream().mapToLong(RestoreRange::bytes).sum();
+    }
+
+    private static void deleteAll(
+            StoredCursor cursor, List<Write> deletes, Consumer<List<Write>> target) {
+        try {
+            for (byte[] key = cursor.next(); key != null; key = cursor.next()) {
+                deletes.add(new Write(key, null, Write.NO_DEADLINE, 0));
+                if (deletes.size() == SPILLED_DELETES) {
+                    target.accept(List.copyOf(deletes));
+                    deletes.clear();
+                }
+            }
+        } finally {
+            cursor.close();
+        }
+    }
+
+    /** Gives an empty view the same pending changes. */
+    void copyTo(BucketView target) {
+        target.writes.putAll(writes);
+        deleted.toList().forEach(range -> target.deleted.add(range, _ -> {}));
     }
 
     void setStored(@Nullable Bucket bucket) {
@@ -268,13 +325,16 @@ public final class BucketView {
     }
 
     /** The first change also adds the bucket's name to the effects, in UTF-8. */
-    private long headerBytes() {
+    long headerBytes() {
         return hasChanges() ? 0 : 3L * name.length();
     }
 
     private void set(Bytes key, @Nullable Write write) {
         if (!gaps.isEmpty() && (write == null || write.value() != null)) {
             gaps.exclude(key.array());
+        }
+        if (sorted != null && ++unusedChanges > UNUSED_CHANGES_MIN + writes.size() / 2) {
+            sorted = null;
         }
         if (write == null) {
             writes.remove(key);
@@ -302,7 +362,17 @@ public final class BucketView {
         }
     }
 
+    private record RestoreRange(BucketView view, Range range, long bytes, Overlay.Undo reversal)
+            implements Overlay.Undo {
+        @Override
+        public void apply() {
+            reversal.apply();
+            view.gaps.clear();
+        }
+    }
+
     NavigableMap<byte[], Write> sorted() {
+        unusedChanges = 0;
         if (sorted == null) {
             var all = new TreeMap<byte[], Write>(Arrays::compareUnsigned);
             writes.values().forEach(write -> all.put(write.key(), write));

@@ -1,6 +1,9 @@
 package dev.logkv.server.storage;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +14,18 @@ import org.jspecify.annotations.Nullable;
 public final class Bytes implements Comparable<Bytes> {
     public static final byte[] EMPTY = {};
 
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** 2^64 divided by the golden ratio. */
+    private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
     private final byte[] array;
     private final int hash;
 
     public Bytes(byte[] array) {
         this.array = array;
-        this.hash = Arrays.hashCode(array);
+        this.hash = hash(array);
     }
 
     public static byte[] concat(byte[] first, byte[] second) {
@@ -47,5 +56,20 @@ public final class Bytes implements Comparable<Bytes> {
     @Override
     public int hashCode() {
         return hash;
+    }
+
+    /** With {@link Arrays#hashCode}, most keys that end in a binary counter would collide. */
+    private static int hash(byte[] array) {
+        long hash = array.length;
+        int i = 0;
+        for (; i + Long.BYTES <= array.length; i += Long.BYTES) {
+            hash = (hash ^ (long) WORDS.get(array, i)) * MULTIPLIER;
+            hash ^= hash >>> 32;
+        }
+        long rest = 0;
+        for (; i < array.length; i++) {
+            rest = rest << Byte.SIZE | (array[i] & 0xff);
+        }
+        return (int) (((hash ^ rest) * MULTIPLIER) >>> 32);
     }
 }

@@ -1,7 +1,6 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.LogKV;
-import dev.logkv.Snapshot;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Postponed;
@@ -11,11 +10,12 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * The store as the commands of a round see it: the committed data under the round's pending writes.
  * Writes happen inside savepoints, which nest. Not thread-safe.
  *
- * <p>A savepoint can {@linkplain #spillTo spill}: its writes then move to the store as they
- * accumulate. Range deletions stay pending, and so do the writes that must follow something
- * pending: those inside such a range, and those to a key that was written before the savepoint.
+ * <p>A savepoint can {@linkplain #spill spill}: its writes then move to the store. Those that must
+ * follow something pending stay: writes to a key that was written before the savepoint, and those
+ * inside a deleted range. So do range deletions, unless too much would stay; they then become
+ * deletions of the stored keys, which can be undone.
  */
 public final class Overlay {
 
@@ -39,19 +40,28 @@ public final class Overlay {
         }
     }
 
-    private record Savepoint(int undoCount, long serial, long bytes, boolean grows, long spilled) {}
+    private record Savepoint(
+            int undoCount, long serial, long bytes, boolean grows, long spilled, int newIdCount) {}
 
     /** A savepoint spills whenever it has written this much more. */
     private static final long SPILL_BYTES_MAX = 1 << 20;
+
+    private static final int EARLY_OVERFLOW_WRITES = 1 << 17;
+
+    private static final long METER_STEP_BYTES = 64 << 10;
 
     private final long commandBytesMax;
 
     private final Map<String, BucketView> buckets = new LinkedHashMap<>();
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
     private final ArrayList<Undo> undoLog = new ArrayList<>();
+
+    /** The ids of values that were created in the open savepoints, in ascending order. */
+    private final ArrayList<Long> newIds = new ArrayList<>();
+
     private @Nullable LogKV store;
 
-    private @Nullable Snapshot snapshot;
+    private @Nullable SharedSnapshot snapshot;
     private long serial;
     private long bytes;
     private long workingBytes;
@@ -59,9 +69,14 @@ public final class Overlay {
     private long accesses;
     private long readsLeft = Long.MAX_VALUE;
     private long allowedBytes = Long.MAX_VALUE;
+
+    /** Null if a command that needs more than it is allowed is postponed. */
+    private @Nullable LongConsumer memoryMeter;
+
     private boolean grows;
     private boolean sawExpiry;
     private long commitBytesMax;
+    private int undoCountMax = Integer.MAX_VALUE;
     private boolean hasOverflowed;
     private boolean isRoundFull;
     private @Nullable CommandException refusal;
@@ -76,8 +91,11 @@ public final class Overlay {
     private int keptUndoCount;
     private long keptBytes;
 
-    /** Increases whenever a spill changes the store, which outdates all cursors. */
+    /** Increases whenever a spill changes the store, which open cursors do not see. */
     private long generation;
+
+    /** The generation of the last change that was not a pending write before. */
+    private long resetGeneration;
 
     /** Creates an empty overlay whose commits take any size. */
     public Overlay(LogKV store, long commandBytesMax) {
@@ -100,7 +118,35 @@ public final class Overlay {
 
     /** Makes the current round read from a snapshot, because another thread changes the store. */
     public void isolateRound() {
-        snapshot = store == null ? null : store.snapshot();
+        snapshot = store == null ? null : new SharedSnapshot(store.snapshot());
+    }
+
+    /**
+     * Returns an overlay that keeps the present content of this one, for reads on any one thread.
+     * The caller must {@link #drain} it.
+     */
+    public Overlay freeze() {
+        var frozen = new Overlay(store, commandBytesMax, commitBytesMax);
+        frozen.isRefused = isRefused;
+        if (snapshot == null) {
+            frozen.isolateRound();
+        } else {
+            frozen.snapshot = snapshot.share();
+        }
+        try {
+            buckets.forEach((name, view) -> view.copyTo(frozen.bucket(name)));
+        } catch (RuntimeException | Error e) {
+            frozen.discardViews();
+            throw e;
+        }
+        frozen.refusal = refusal;
+        return frozen;
+    }
+
+    /** Reports the memory of a command to a meter, in steps, before the command takes it. */
+    public void meterMemory(LongConsumer meter) {
+        memoryMeter = meter;
+        allowedBytes = METER_STEP_BYTES;
     }
 
     /** Aborts the command that reads more than this many stored entries from now on. */
@@ -116,6 +162,11 @@ public final class Overlay {
     /** Makes a command throw {@link Postponed} if its writes or its memory exceed a size. */
     public void postponeAbove(long size) {
         allowedBytes = size;
+    }
+
+    /** Returns whether a command that lacks something here could be postponed to get it. */
+    public boolean mayPostpone() {
+        return allowedBytes < commandBytesMax;
     }
 
     /** Fails all further use of some buckets in this round. */
@@ -138,7 +189,16 @@ public final class Overlay {
         return hasOverflowed;
     }
 
-    /** Makes the savepoint that was just opened spill. No other may be opened inside it. */
+    /** Moves the writes of the innermost savepoint so far to the store. No scan may be open. */
+    public void spill(Spill target) {
+        spill = target;
+        markRoundFull();
+        spillWrites(target, savepoints.getLast().undoCount());
+    }
+
+    /**
+     * Makes the savepoint that was just opened spill as it writes. It must remain the innermost.
+     */
     public void spillTo(Spill target) {
         spill = target;
         isSpilling = true;
@@ -146,6 +206,19 @@ public final class Overlay {
         keptBytes = bytes;
         // A later command could not tell that what it reads is uncommitted.
         markRoundFull();
+    }
+
+    /**
+     * Makes the savepoint that was just opened overflow after many writes of any size. The caller
+     * must then let it spill, which is faster than so large a map.
+     */
+    public void overflowEarly() {
+        undoCountMax = undoLog.size() + EARLY_OVERFLOW_WRITES;
+    }
+
+    /** Learns of the id of a new value, under which and above which nothing is stored yet. */
+    public void markNew(long id) {
+        newIds.add(id);
     }
 
     /** Returns the limit for a command's working memory. */
@@ -168,7 +241,10 @@ public final class Overlay {
 
             view =
                     new BucketView(
-                            this, name, store == null ? null : store.findBucket(name), snapshot);
+                            this,
+                            name,
+                            store == null ? null : store.findBucket(name),
+                            snapshot == null ? null : snapshot.get());
             buckets.put(name, view);
         }
         return view;
@@ -192,9 +268,11 @@ public final class Overlay {
     public void begin() {
         if (savepoints.isEmpty()) {
             retainedBytes = 0;
+            newIds.clear();
         }
         long spilled = spill == null ? 0 : spill.position();
-        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled));
+        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled, newIds.size()));
+        undoCountMax = Integer.MAX_VALUE;
         hasOverflowed = false;
         workingBytes = retainedBytes;
     }
@@ -224,6 +302,7 @@ public final class Overlay {
         isSpilling = false;
         if (spill != null && spill.position() > closed.spilled()) {
             forgetReads();
+            resetGeneration = generation;
             spill.undoTo(closed.spilled());
         }
     }
@@ -232,6 +311,11 @@ public final class Overlay {
     public void reserve(long moreBytes) {
         workingBytes += moreBytes;
         checkFits(workingBytes, "the memory that the command needs");
+    }
+
+    /** Returns the memory that the current command has reserved. */
+    public long reservedBytes() {
+        return workingBytes - retainedBytes;
     }
 
     /** Stops counting memory that the current command has {@linkplain #reserve reserved}. */
@@ -253,7 +337,7 @@ public final class Overlay {
     }
 
     private void checkWrites(long size) {
-        hasOverflowed |= size > Math.min(commitBytesMax, commandBytesMax);
+        hasOverflowed |= size > writeBytesMax();
         if (size > commitBytesMax && commitBytesMax < commandBytesMax) {
             throw CommandException.abort(
                     String.format(
@@ -262,6 +346,15 @@ public final class Overlay {
                             commitBytesMax));
         }
         checkFits(size, "the data that the command writes");
+    }
+
+    /** Like {@link #isHalfFull}, for the lower limit that may apply on this thread. */
+    public boolean isCrowded() {
+        return bytes - savepoints.getFirst().bytes() > writeBytesMax() / 2;
+    }
+
+    private long writeBytesMax() {
+        return Math.min(allowedBytes, Math.min(commitBytesMax, commandBytesMax));
     }
 
     /** Returns whether the outermost savepoint has used half of its limit for writes. */
@@ -320,7 +413,7 @@ public final class Overlay {
     }
 
     private void discardViews() {
-        try (Snapshot _ = snapshot) {
+        try (SharedSnapshot _ = snapshot) {
             for (BucketView view : buckets.values()) {
                 view.park(null);
             }
@@ -332,6 +425,10 @@ public final class Overlay {
 
     /** Accounts for a change that is about to be made, and returns its serial number. */
     long beforeChange(Undo undo, long moreBytes) {
+        if (undoLog.size() > undoCountMax) {
+            hasOverflowed = true;
+            throw new Postponed();
+        }
         expectWrites(bytes + moreBytes - savepoints.getFirst().bytes());
         if (!undo.restoresStateSince(savepoints.getLast().serial())) {
             undoLog.add(undo);
@@ -344,28 +441,54 @@ public final class Overlay {
     /** Spills if that is due. A change must be complete by now. */
     void afterChange() {
         if (isSpilling) {
-            if (bytes - keptBytes
-                    >= Math.min(SPILL_BYTES_MAX, Math.min(commitBytesMax, commandBytesMax) / 4)) {
-                spillWrites(Objects.requireNonNull(spill));
+            if (bytes - keptBytes >= Math.min(SPILL_BYTES_MAX, writeBytesMax() / 4)) {
+                spillWrites(Objects.requireNonNull(spill), keptUndoCount);
             }
             checkWrites(bytes - savepoints.getFirst().bytes());
         }
     }
 
-    private void spillWrites(Spill target) {
-        List<Undo> recent = undoLog.subList(keptUndoCount, undoLog.size());
+    /** Spills the changes from a position in the undo log on. */
+    private void spillWrites(Spill target, int from) {
         forgetReads();
+        spillEach(target, (name, view) -> takeWrites(target, name, view, from));
+        if (isCrowded()) {
+            int start = savepoints.getLast().undoCount();
+            resetGeneration = generation;
+            spillEach(
+                    target,
+                    (name, view) -> {
+                        bytes -=
+                                view.takeRanges(
+                                        undoLog.subList(start, undoLog.size()),
+                                        deletes -> target.write(name, deletes, firstNewId()));
+                        takeWrites(target, name, view, start);
+                    });
+        }
+        keptUndoCount = undoLog.size();
+        keptBytes = bytes;
+    }
+
+    private void spillEach(Spill target, BiConsumer<String, BucketView> step) {
         buckets.forEach(
                 (name, view) -> {
                     if (view.hasChanges() && target.accepts(name)) {
-                        var writes = new ArrayList<Write>();
-                        bytes -= view.takeIndependentWrites(recent, writes);
-                        target.write(name, writes);
+                        step.accept(name, view);
+                        bytes -= view.headerBytes();
                         view.setStored(Objects.requireNonNull(store).findBucket(name));
                     }
                 });
-        keptUndoCount = undoLog.size();
-        keptBytes = bytes;
+    }
+
+    private void takeWrites(Spill target, String name, BucketView view, int from) {
+        var writes = new ArrayList<Write>();
+        bytes -= view.takeIndependentWrites(undoLog.subList(from, undoLog.size()), writes);
+        target.write(name, writes, firstNewId());
+    }
+
+    private long firstNewId() {
+        int index = savepoints.getLast().newIdCount();
+        return index < newIds.size() ? newIds.get(index) : Long.MAX_VALUE;
     }
 
     private void forgetReads() {
@@ -377,6 +500,10 @@ public final class Overlay {
         return generation;
     }
 
+    long resetGeneration() {
+        return resetGeneration;
+    }
+
     void countRead() {
         if (--readsLeft < 0) {
             throw CommandException.abort("ERR the command reads too many entries");
@@ -384,7 +511,7 @@ public final class Overlay {
     }
 
     /** Returns whether a command runs inside a script or a transaction. */
-    boolean isNested() {
+    public boolean isNested() {
         return savepoints.size() > 1;
     }
 
@@ -404,11 +531,15 @@ public final class Overlay {
     }
 
     private void checkFits(long size, String subject) {
-        if (size > allowedBytes) {
+        if (size > allowedBytes && memoryMeter == null) {
             throw new Postponed();
         }
         if (size > commandBytesMax) {
             throw CommandException.tooLarge(subject, commandBytesMax);
+        }
+        if (size > allowedBytes && memoryMeter != null) {
+            allowedBytes = size + METER_STEP_BYTES;
+            memoryMeter.accept(allowedBytes);
         }
     }
 }

@@ -61,7 +61,10 @@ public final class Scan implements AutoCloseable {
 
     /** Advances to the next entry. Returns false if there is none. */
     public boolean next() {
-        if (generation != overlay.generation() && !ended) {
+        // A spill changes nothing ahead of a scan that has no pending write ahead.
+        if (generation != overlay.generation()
+                && (pending != null || generation < overlay.resetGeneration())
+                && !ended) {
             close();
             storedKey = null;
             seek(started ? range.after(key) : range);

@@ -14,9 +14,10 @@ public interface Spill {
     /**
      * Makes writes visible in the store. They are undone unless the round commits.
      *
+     * @param firstNewId no value from this id on existed when the savepoint was opened
      * @throws CommandException if they cannot be stored
      */
-    void write(String bucket, List<Write> writes);
+    void write(String bucket, List<Write> writes, long firstNewId);
 
     /** Returns a position for {@link #undoTo}, which is 0 at the start of a round. */
     long position();

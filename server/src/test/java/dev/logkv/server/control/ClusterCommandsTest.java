@@ -34,13 +34,13 @@ class ClusterCommandsTest {
 
         assertThat(run("CLUSTER SLOTS"))
                 .isEqualTo(
-                        List.of(List.of(":0, :8191", a, b), List.of(":8192, :16383", c, b))
+                        List.of(List.of(":0, :8191", a), List.of(":8192, :16383", c, b))
                                 .toString());
         assertThat(run("CLUSTER SHARDS"))
                 .contains(
-                        "[slots, [:8192, :16383], nodes, [[id, C, port, :7002, ip, 127.0.0.1, endpoint, 127.0.0.1, role, master, replication-offset, :1, health, online], [id, A,");
-        assertThat(run("CLUSTER REPLICAS " + SELF))
-                .isEqualTo("[B 127.0.0.1:7001@17001 slave A 0 0 1 connected]");
+                        "[slots, [:8192, :16383], nodes, [[id, C, port, :7002, ip, 127.0.0.1, endpoint, 127.0.0.1, role, master, replication-offset, :1, health, online], [id, B,");
+        assertThat(run("CLUSTER REPLICAS " + THIRD))
+                .isEqualTo("[B 127.0.0.1:7001@17001 slave C 0 0 1 connected]");
         assertThat(run("CLUSTER REPLICAS " + OTHER))
                 .isEqualTo("-ERR The specified node is not a master");
         assertThat(run("CLUSTER REPLICAS x")).isEqualTo("-ERR Unknown node x");
@@ -71,7 +71,7 @@ class ClusterCommandsTest {
         assertThat(run("CLUSTER REMOVE x")).isEqualTo("-ERR no such member");
         assertThat(run("CLUSTER MOVELEADER 4294967296 " + OTHER))
                 .isEqualTo("-ERR the cluster has no shard 4294967296");
-        assertThat(run("WAIT 2 0")).isEqualTo(":1");
+        assertThat(run("WAIT 1 0")).isEqualTo(":1");
         assertThat(run("ASKING")).isEqualTo("+OK");
         assertThat(run("READONLY")).isEqualTo("+OK");
         assertThat(run("CLIENT INFO")).contains(" flags=r ");

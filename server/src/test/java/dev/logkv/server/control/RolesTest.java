@@ -2,6 +2,7 @@ package dev.logkv.server.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.routing.Roles;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
@@ -26,7 +27,14 @@ class RolesTest {
                         "b h:1@11 myself,slave a 0 0 4 connected",
                         "c h:2@12 master - 0 0 2 connected 5462-10922",
                         "d h:3@13 slave c 0 0 2 connected",
-                        "e h:4@14 slave a 0 0 4 connected");
+                        "e h:4@14 slave - 0 0 4 connected");
+    }
+
+    @Test
+    void nodes_thatLackSomeOfAMastersShards_areNotItsReplicas() {
+        assertThat(TopologyReplies.nodes(roles("abcde", "LFF--", "LF-F-")).lines())
+                .map(line -> line.split(" ")[3])
+                .containsExactly("-", "a", "-", "-", "-");
     }
 
     @Test

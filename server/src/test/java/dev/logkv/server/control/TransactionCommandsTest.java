@@ -50,10 +50,10 @@ class TransactionCommandsTest {
                                 "CLIENT PAUSE 3600000",
                                 "CLIENT KILL TYPE PUBSUB",
                                 "SELECT 0",
-                                "GET large",
+                                "GETEX large",
                                 "SELECT 2",
                                 "SELECT 0",
-                                "GET large"))
+                                "GETEX large"))
                 .startsWith("-EXECABORT Transaction discarded because of: OOM the reply exceeds");
         server.expect("GET a", "nil");
         server.expect("CONFIG GET timeout", "[timeout, 0]");

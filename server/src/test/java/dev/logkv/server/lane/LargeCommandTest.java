@@ -19,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,12 +130,103 @@ class LargeCommandTest {
         List<String> before = entries();
         client.run("MULTI");
         client.run("ZREMRANGEBYSCORE z 100 450");
-        IntStream.range(0, 300).forEach(i -> client.run("SET k" + i + " v"));
+        IntStream.range(0, 600).forEach(i -> client.run("SET k" + i + " v"));
+        client.run("FLUSHDB");
+        IntStream.range(0, 600).forEach(i -> client.run("SET k" + i + " w"));
+        IntStream.range(0, 600).forEach(i -> client.run("KV.PUT b k" + i + " v"));
 
         assertThat(client.run("EXEC")).startsWith("-EXECABORT");
         assertThat(entries()).isEqualTo(before);
         runOnBoth("MULTI", "ZSCORE z m200", "ZREMRANGEBYSCORE z 100 450", "ZSCORE z m200", "EXEC");
         assertSameData();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void transaction_ofRandomCommandsPastTheLimit_hasTheSameResult(long seed) {
+        var random = new SplittableRandom(seed);
+        var commands = new ArrayList<>(List.of("SET k1 pending", "DEL h", "MULTI"));
+        for (int i = 0; i < 3000; i++) {
+            String key = "k" + random.nextInt(1500);
+            commands.add(
+                    switch (random.nextInt(i % 100 == 99 ? 12 : 7)) {
+                        case 0, 1 -> "SET " + key + " " + i;
+                        case 2 -> "INCR " + key;
+                        case 3 -> "DEL " + key;
+                        case 4 -> "ZADD z " + i + " " + key;
+                        case 5 -> "ZPOPMIN z";
+                        case 6 -> "GET " + key;
+                        case 7 -> "ZREMRANGEBYRANK z 5 60";
+                        case 8 -> "COPY z d REPLACE";
+                        case 9 -> "ZCOUNT z 100 2000";
+                        case 10 -> "DEL s l";
+                        default -> seed % 2 == 0 ? "FLUSHDB" : "DBSIZE";
+                    });
+        }
+        commands.add("EXEC");
+
+        runOnBoth(commands.toArray(String[]::new));
+
+        assertSameData();
+        runOnBoth(
+                "MGET"
+                        + IntStream.range(0, 1500)
+                                .mapToObj(i -> " k" + i)
+                                .collect(Collectors.joining()));
+        assertThat(layout()).isEqualTo(2);
+        assertThat(records()).isEmpty();
+    }
+
+    @Test
+    void del_ofMoreLargeValuesThanRangesFit_deletesThem() {
+        var keys = new StringBuilder();
+        for (int i = 0; i < 450; i++) {
+            client.send("SETRANGE", "k" + i, 0, "x");
+            for (int page = 1; page <= 33; page++) {
+                client.send("SETRANGE", "k" + i, page * 8192, "x");
+            }
+            client.read(34);
+            keys.append(" k").append(i);
+        }
+
+        assertThat(client.run("DEL z s h l" + keys)).isEqualTo(":454");
+
+        assertThat(store.bucket("redis.elements").first()).isNull();
+    }
+
+    @Test
+    void transaction_whoseCommitFails_leavesNothing() {
+        List<String> before = entries();
+        client.run("MULTI");
+        client.run("FLUSHDB");
+        IntStream.range(0, 1000).forEach(i -> client.run("SET k" + i + " v"));
+        commitsLeft.set(12);
+
+        assertThat(client.run("EXEC")).contains("injected");
+        stop();
+        commitsLeft.set(Long.MAX_VALUE);
+        start();
+
+        assertThat(client.run("DBSIZE")).isEqualTo(":4");
+        assertThat(entries()).isEqualTo(before);
+    }
+
+    @Test
+    void transaction_pastTheLimitOfItsQueue_isRefusedAndTheConnectionStays() {
+        client.run("MULTI");
+        List<String> replies =
+                IntStream.range(0, 100)
+                        .mapToObj(i -> client.call("SET", i, "v".repeat(10_000)))
+                        .distinct()
+                        .toList();
+
+        assertThat(replies)
+                .hasSize(2)
+                .last()
+                .asString()
+                .startsWith("-OOM the transaction exceeds the limit of 786,432");
+        assertThat(client.run("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.run("DBSIZE")).isEqualTo(":4");
     }
 
     @Test

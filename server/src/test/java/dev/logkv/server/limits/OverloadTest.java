@@ -58,9 +58,13 @@ class OverloadTest extends SmallHeapSuite {
     @Test
     void request_manyArgumentsThatAreTooLargeTogether_isRefused() {
         RespClient client = server.connect().sendRaw("*1000\r\n$4\r\nMSET\r\n");
-        repeat(30, _ -> client.sendRaw("$1048576\r\n" + MEGABYTE + "\r\n"));
+        repeat(60, _ -> client.sendRaw("$1048576\r\n" + MEGABYTE + "\r\n"));
         assertDisconnected(client);
-        assertDisconnected(server.connect().send(numbered("DEL", 0, 1_000_000)));
+        assertDisconnected(
+                server.connect()
+                        .sendRaw(
+                                "*1000000\r\n"
+                                        + ("$30\r\n" + "k".repeat(30) + "\r\n").repeat(999_999)));
     }
 
     @Test
@@ -107,14 +111,27 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
-    void multi_queueTooLarge_disconnectsAndWritesNothing() {
-        RespClient large = server.connect().send("MULTI");
-        repeat(30, i -> large.send("SET", i, MEGABYTE));
-        assertDisconnected(large.send("EXEC"));
-        RespClient many = server.connect().send("MULTI");
-        many.sendRaw("SET a b\r\n".repeat(200_000));
-        assertDisconnected(many.send("EXEC"));
-        assertThat(server.connect().run("DBSIZE")).isEqualTo(":0");
+    void multi_queueTooLarge_failsAndWritesNothing() {
+        RespClient client = server.connect().send("MULTI");
+        repeat(60, i -> client.send("SET", i, MEGABYTE));
+        assertThat(client.read(61)).anyMatch(reply -> reply.startsWith("-OOM the transaction"));
+        assertThat(client.run("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.run("DBSIZE")).isEqualTo(":0");
+    }
+
+    @Test
+    @Tag("long")
+    void multi_atTheLimitOfItsQueue_runs() {
+        RespClient client = server.connect();
+        client.run("MULTI");
+        String value = "v".repeat(100);
+        for (int batch = 0; batch < 350; batch++) {
+            int from = 1000 * batch;
+            repeat(1000, i -> client.send("SET", "session:" + (from + i), value));
+            assertThat(client.read(1000)).containsOnly("+QUEUED");
+        }
+        assertThat(client.list("EXEC").size()).isEqualTo(350_000);
+        assertThat(client.run("DBSIZE")).isEqualTo(":350000");
     }
 
     @Test
@@ -122,7 +139,7 @@ class OverloadTest extends SmallHeapSuite {
         assertThat(server.connect().call(numbered("SUBSCRIBE", 0, 200_000)))
                 .startsWith("-OOM the memory that the command needs exceeds");
         RespClient client = server.connect();
-        repeat(20, i -> client.send(numbered("SUBSCRIBE", 5_000 * i, 5_000)));
+        repeat(45, i -> client.send(numbered("SUBSCRIBE", 5_000 * i, 5_000)));
         assertDisconnected(client);
         assertThat(server.connect().run("PUBSUB CHANNELS")).isEqualTo("[]");
     }
@@ -131,7 +148,7 @@ class OverloadTest extends SmallHeapSuite {
     @Tag("long")
     void watch_tooManyKeysQueuedBehindAWait_disconnects() {
         RespClient client = server.connect().send("BLPOP", "list", 0);
-        repeat(Effort.of(3, 20), i -> client.send(numbered("WATCH", 80_000 * i, 80_000)));
+        repeat(Effort.of(4, 20), i -> client.send(numbered("WATCH", 80_000 * i, 80_000)));
         client.flush();
         RespClient other = server.connect();
         repeat(200, _ -> other.run("PING")); // each polls the sockets
@@ -160,7 +177,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
-    void reply_largerThanTheLimit_isAnErrorAndTheConnectionContinues() {
+    void reply_largerThanTheLimit_isSentInPiecesOrIsAnError() {
         RespClient client = server.connect();
         repeat(
                 Effort.of(24, 300),
@@ -169,16 +186,15 @@ class OverloadTest extends SmallHeapSuite {
                     assertThat(client.call("SET", i + MEGABYTE, "")).isEqualTo("+OK");
                 });
         assertThat(client.run("SETRANGE sparse 500000000 x")).isEqualTo(":500000001");
-        assertThat(client.run("SETRANGE 0 1000000 x")).isEqualTo(":1000001");
-        for (String command :
-                List.of("HGETALL hash", "KEYS *", "GET sparse", "MGET" + " 0".repeat(1_000))) {
-            assertThat(client.run(command)).as(command).startsWith("-OOM ");
-        }
+
+        assertThat(client.list("HVALS", "hash").size()).isEqualTo(Effort.of(24, 300));
+        assertThat(client.list("KEYS", "*").size()).isEqualTo(Effort.of(24, 300) + 2);
+        assertThat(client.run("GETDEL sparse")).startsWith(TOO_LARGE_REPLY);
         assertThat(client.run("HRANDFIELD hash -1000000000")).startsWith("-OOM ");
         assertThat(
                         client.send("MULTI")
                                 .send("DEL", "hash")
-                                .send("GET", "sparse")
+                                .send("GETDEL", "sparse")
                                 .send("EXEC")
                                 .read())
                 .isEqualTo("+OK");
@@ -190,9 +206,10 @@ class OverloadTest extends SmallHeapSuite {
     @Test
     void get_manyClientsThatNeverRead_disconnectsSome() {
         RespClient other = server.connect();
-        other.run("SETRANGE key 16000000 x");
+        other.call("KV.PUT", "b", "key", MEGABYTE.repeat(16));
         List<RespClient> clients = connect(FLOOD_MEGABYTES / 10);
-        clients.forEach(client -> client.send("GET", "key").send("GET", "key").flush());
+        clients.forEach(
+                client -> client.send("KV.GET", "b", "key").send("KV.GET", "b", "key").flush());
         repeat(2 * clients.size(), _ -> other.run("PING")); // a round each
         assertThat(clients).anyMatch(client -> outcome(client).equals("closed"));
     }

@@ -62,8 +62,9 @@ class AllKeysTest {
         for (String command : List.of("DBSIZE", "KEYS *", "FLUSHDB", "KV.BUCKETS")) {
             node.expect(command, "-MOVED 0 127.0.0.1:7002");
         }
-        assertThat(node.run("READONLY", "DBSIZE")).isEqualTo(":4");
-        assertThat(scan()).hasSize(4);
+        assertThat(node.run("CLUSTER NODES")).contains("myself,slave " + THIRD);
+        assertThat(node.run("READONLY", "DBSIZE")).isEqualTo(":3");
+        assertThat(scan()).containsExactlyInAnyOrder("b", "{b}2", "c");
         node.expect("FLUSHDB", "-MOVED 0 127.0.0.1:7002");
     }
 

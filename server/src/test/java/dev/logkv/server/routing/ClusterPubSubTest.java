@@ -24,6 +24,20 @@ class ClusterPubSubTest {
     @RegisterExtension final TestNode node = new TestNode(3);
 
     @Test
+    void localKeyspaceEvents_reachOnlyThisNodesSubscribers() {
+        node.restart(3, options -> options.localKeyspaceEvents(true).notifyKeyspaceEvents("E$"));
+        RespClient subscriber = node.send("SUBSCRIBE __keyevent@0__:set");
+        subscriber.read();
+
+        node.run("SET b 1", "PUBLISH news 1");
+
+        assertThat(subscriber.read()).isEqualTo("[message, __keyevent@0__:set, b]");
+        assertThat(node.cluster().published())
+                .singleElement()
+                .matches(each -> each.channel()[0] == 'n');
+    }
+
+    @Test
     void publish_reachesLocalSubscribersAndTheCluster() {
         RespClient subscriber = subscribe("SUBSCRIBE news");
         subscriber.run("SSUBSCRIBE b");

@@ -2,6 +2,7 @@ package dev.logkv.server.routing;
 
 import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static dev.logkv.server.testing.FakeCluster.SELF;
+import static dev.logkv.server.testing.FakeCluster.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,8 +51,7 @@ class SentinelTest {
         assertThat(node.run("SENTINEL MASTERS"))
                 .startsWith("[[name, jobs, ip, 127.0.0.1, port, 7001,")
                 .contains("flags, master,", "num-other-sentinels, 2, quorum, 2");
-        assertThat(node.run("SENTINEL SLAVES jobs"))
-                .contains("name, 127.0.0.1:7000", "name, 127.0.0.1:7002", "link-status, ok");
+        node.expect("SENTINEL SLAVES jobs", "[]");
         assertThat(node.run("SENTINEL SENTINELS jobs"))
                 .contains("port, 7001", "port, 7002")
                 .doesNotContain("7000");
@@ -110,6 +110,28 @@ class SentinelTest {
         assertThat(listener.run("PING")).contains("pong");
         assertThat(node.cluster().published()).isEmpty();
         assertThat(node.run("PUBLISH +switch-master x")).startsWith("-ERR only the server");
+    }
+
+    @Test
+    void patternForEverything_hearsEitherSentinelOrTheApplication() throws IOException {
+        RespClient application = node.send("PSUBSCRIBE *");
+        RespClient asking = node.send("SENTINEL MASTERS", "PSUBSCRIBE *");
+        application.read();
+        asking.read(2);
+
+        node.expect("PUBLISH news 1", ":1");
+        assertThat(node.run("PUBLISH +sdown x")).startsWith("-ERR only the server");
+        node.cluster().setLeader(0, OTHER);
+
+        assertThat(asking.read()).startsWith("[pmessage, *, +switch-master");
+        assertThat(rest(application)).contains("news").doesNotContain("switch-master");
+        RespClient onFollower = node.send("PSUBSCRIBE *");
+        onFollower.read();
+        node.expect("PUBLISH news 2", ":0");
+        node.cluster().setLeader(0, THIRD);
+        assertThat(onFollower.read()).endsWith("127.0.0.1 7002]");
+        node.cluster().setLeader(0, SELF);
+        assertThat(rest(onFollower)).contains("7002 127.0.0.1 7000");
     }
 
     @ParameterizedTest
@@ -219,14 +241,15 @@ class SentinelTest {
         Path file =
                 AclFiles.write(
                         directory,
-                        "user app on #(pw) +sentinel +subscribe &+switch-master +role +info");
+                        "user app on #(pw) +sentinel +subscribe &+switch-master &+replica-reconf-done +role +info");
         node.restart(1, options -> options.sentinelName("jobs").aclFile(file));
         node.expect("AUTH app pw", "+OK");
 
         node.expect(ADDRESS, "[127.0.0.1, 7000]");
         assertThat(node.run("ROLE")).startsWith("[master");
         assertThat(node.run("INFO")).contains("role:master");
-        assertThat(node.run("SUBSCRIBE +switch-master")).startsWith("[subscribe");
+        assertThat(node.run("SUBSCRIBE +switch-master +replica-reconf-done"))
+                .startsWith("[subscribe");
     }
 
     @Test

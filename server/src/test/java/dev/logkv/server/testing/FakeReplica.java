@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /** A replica in memory, whose leadership and commits a test controls. */
 public final class FakeReplica implements Replica {
@@ -37,6 +38,7 @@ public final class FakeReplica implements Replica {
     private volatile CompletableFuture<Boolean> writes = CompletableFuture.completedFuture(true);
     private volatile CompletableFuture<String> writer = new CompletableFuture<>();
     private volatile long appliedMillis;
+    private volatile int followers = 1;
 
     FakeReplica(int shard) {
         this.shard = shard;
@@ -51,6 +53,11 @@ public final class FakeReplica implements Replica {
     /** Narrows its slots before the topology does, as a split would; null to follow that. */
     public void setSlots(SlotRange own) {
         slots = own;
+    }
+
+    /** Sets how many other replicas have all its writes. */
+    public void setFollowers(int count) {
+        followers = count;
     }
 
     public void setAppliedMillis(long millis) {
@@ -125,6 +132,11 @@ public final class FakeReplica implements Replica {
     @Override
     public long appliedMillis() {
         return appliedMillis;
+    }
+
+    @Override
+    public IntSupplier trackReplication() {
+        return () -> followers;
     }
 
     @Override

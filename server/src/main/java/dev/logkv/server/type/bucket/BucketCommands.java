@@ -178,7 +178,7 @@ public final class BucketCommands {
         }
         range = reversed ? range.reversed() : range;
         ReplyBuffer reply = call.reply();
-        int start = reply.position();
+        long start = reply.mark();
         long count = 0;
         try (Scan scan = bucket(call).scan(after == null ? range : range.after(after))) {
             for (; count < limit && scan.next(); count++) {

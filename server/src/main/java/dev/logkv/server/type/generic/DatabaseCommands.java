@@ -5,6 +5,7 @@ import static dev.logkv.server.command.Flag.FAST;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.NamedDatabases;
@@ -29,7 +30,10 @@ final class DatabaseCommands {
                 .ordinary()
                 .routed(Route.BY_CURSOR)
                 .runs(DatabaseCommands::scan);
-        group.read("keys", 2, "pattern").allKeys().dangerous().runs(DatabaseCommands::keys);
+        group.read("keys", 2, "pattern")
+                .allKeys()
+                .dangerous(Flag.JOINS_REPLIES)
+                .runs(DatabaseCommands::keys);
         group.read("randomkey", 1, "")
                 .allKeys()
                 .ordinary()

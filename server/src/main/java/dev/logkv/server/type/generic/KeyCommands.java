@@ -8,6 +8,7 @@ import static dev.logkv.server.command.Permission.WRITE;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.NamedDatabases;
@@ -64,11 +65,11 @@ public final class KeyCommands {
         // These grow because the new name can be as long as a value.
         group.grow("rename", 3, "key newkey")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
-                .ordinary()
+                .ordinary(Flag.MOVES)
                 .runs(KeyCommands::rename);
         group.grow("renamenx", 3, "key newkey")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
-                .ordinary(FAST)
+                .ordinary(FAST, Flag.MOVES)
                 .runs(call -> call.reply().integer(rename(call, false)));
         group.grow("copy", -3, "source destination [DB destination-db] [REPLACE]")
                 .keys(KeyPositions.FIRST_TWO, READ, WRITE)
@@ -77,7 +78,7 @@ public final class KeyCommands {
                 .runs(KeyCommands::copy);
         group.grow("move", 3, "key db")
                 .key(READ_WRITE)
-                .ordinary(FAST)
+                .ordinary(FAST, Flag.MOVES)
                 .inDatabases(NamedDatabases.at(2))
                 .runs(KeyCommands::move);
         group.read("object|encoding", 3, "key")

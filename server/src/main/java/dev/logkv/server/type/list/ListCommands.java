@@ -83,10 +83,10 @@ public final class ListCommands {
             }
         }
         ReplyBuffer reply = call.reply();
-        int position = reply.position();
+        long start = reply.mark();
         long found = replyWithMatches(call, rank, count < 0 ? 1 : limit(count), limit(depth));
         if (count >= 0) {
-            reply.insert(position, () -> reply.array(found));
+            reply.insert(start, () -> reply.array(found));
         } else if (found == 0) {
             reply.nil();
         }

@@ -52,6 +52,12 @@ public final class InlineMembers {
         return true;
     }
 
+    /** Moves to the entry at an {@link #offset}. */
+    void moveTo(int offset) {
+        end = offset;
+        next();
+    }
+
     /** Advances to a member. Returns false if it is absent. */
     public boolean find(byte[] member) {
         while (next()) {

@@ -100,7 +100,7 @@ public final class MemberElements {
             long previous = cursor;
             for (long read = 0; scan.next(); read++) {
                 byte[] key = scan.key();
-                long hash = ByteBuffer.wrap(key).getLong();
+                long hash = hashOf(key);
                 if (read >= count && hash != previous) {
                     return hash;
                 }
@@ -139,6 +139,10 @@ public final class MemberElements {
         throw new IllegalStateException("a collection has fewer members than its size of " + size);
     }
 
+    Scan scanAll() {
+        return scanHashes(0, HASHES);
+    }
+
     private Scan scanHashes(long from, long to) {
         return elements.scan(Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY)));
     }
@@ -154,7 +158,11 @@ public final class MemberElements {
                 .array();
     }
 
-    private static byte[] nameOf(byte[] key) {
+    static long hashOf(byte[] key) {
+        return ByteBuffer.wrap(key).getLong();
+    }
+
+    static byte[] nameOf(byte[] key) {
         return Arrays.copyOfRange(key, Long.BYTES, key.length);
     }
 

@@ -77,8 +77,10 @@ public final class RandomMembers {
 
     private void reply(long count) {
         long length = count < 0 && table.size() > 0 ? -count : Math.clamp(count, 0, table.size());
-        // Fails at once for a reply that cannot fit.
-        call.reserve(Math.min(length, Integer.MAX_VALUE) * REPLY_ELEMENT_BYTES_MIN);
+        if (count < 0) {
+            // Bounds a reply that the size of the collection does not.
+            call.reserve(Math.min(length, Integer.MAX_VALUE) * REPLY_ELEMENT_BYTES_MIN);
+        }
         call.reply().array(valueWriter == null || call.reply().isResp3() ? length : 2 * length);
         if (length == 0) {
             return;

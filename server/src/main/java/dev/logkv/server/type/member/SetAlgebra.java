@@ -2,14 +2,11 @@ package dev.logkv.server.type.member;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.Item;
-import dev.logkv.server.storage.Bytes;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Intersection, union and difference of the members of tables, in any order. */
+/** Intersection and difference of the members of tables, in any order. */
 public final class SetAlgebra {
     private SetAlgebra() {}
 
@@ -36,26 +33,6 @@ public final class SetAlgebra {
                             return count[0] < limit;
                         });
         return count[0];
-    }
-
-    /** Visits each member of any input once. */
-    public static void union(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
-        // The largest input can answer lookups itself, so that only the others need memory.
-        MemberTable largest = Collections.max(inputs, Comparator.comparingLong(MemberTable::size));
-        largest.forEach(entry -> visitor.accept(entry.member()));
-        var seen = new HashSet<Bytes>();
-        for (MemberTable input : inputs) {
-            if (!input.equals(largest)) {
-                input.forEach(
-                        entry -> {
-                            byte[] member = entry.member();
-                            if (!largest.contains(member) && seen.add(new Bytes(member))) {
-                                MemberCommands.reserve(call, member);
-                                visitor.accept(member);
-                            }
-                        });
-            }
-        }
     }
 
     /** Visits the entries of the first input whose members no other input has. */

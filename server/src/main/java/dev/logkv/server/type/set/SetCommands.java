@@ -8,6 +8,7 @@ import static dev.logkv.server.command.Permission.WRITE;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Rows;
@@ -17,15 +18,18 @@ import dev.logkv.server.type.member.MemberCommands;
 import dev.logkv.server.type.member.MemberTable;
 import dev.logkv.server.type.member.RandomMembers;
 import dev.logkv.server.type.member.SetAlgebra;
+import dev.logkv.server.type.member.Union;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The commands on sets. */
 public final class SetCommands {
 
-    /** An operation of {@link SetAlgebra}. */
+    /** An operation that visits each member of its result once. */
     private interface Operation {
         void apply(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor);
     }
@@ -71,16 +75,16 @@ public final class SetCommands {
                 .runs(SetCommands::spop);
         group.grow("smove", 4, "source destination member")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
-                .ordinary(FAST)
+                .ordinary(FAST, Flag.MOVES)
                 .runs(SetCommands::smove);
         group.read("sunion", -2, keys)
                 .keys(KeyPositions.ALL, READ)
                 .ordinary()
-                .runs(call -> reply(call, SetAlgebra::union));
+                .runs(call -> reply(call, SetCommands::largestFirst));
         group.grow("sunionstore", -3, "destination " + keys)
                 .keys(KeyPositions.ALL, WRITE, READ)
                 .ordinary()
-                .runs(call -> store(call, SetCommands::concatenation));
+                .runs(call -> store(call, SetCommands::union));
         group.read("sdiff", -2, keys)
                 .keys(KeyPositions.ALL, READ)
                 .ordinary()
@@ -103,10 +107,21 @@ public final class SetCommands {
                 .runs(SetCommands::sintercard);
     }
 
-    /** A union for a destination, which ignores repeated members without needing memory. */
-    private static void concatenation(
+    private static void union(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        Union.forEach(
+                call,
+                inputs.stream().map(input -> new Union.Input(input, _ -> 0)).toList(),
+                Double::sum,
+                (member, _) -> visitor.accept(member));
+    }
+
+    /** A union in whose reply a small set keeps its order if it is the largest input. */
+    private static void largestFirst(
             Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
-        inputs.forEach(input -> input.forEach(entry -> visitor.accept(entry.member())));
+        var ordered = new ArrayList<>(inputs);
+        MemberTable largest = Collections.max(inputs, Comparator.comparingLong(MemberTable::size));
+        ordered.addFirst(ordered.remove(inputs.indexOf(largest)));
+        union(call, ordered, visitor);
     }
 
     private static void difference(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
@@ -209,7 +224,7 @@ public final class SetCommands {
     private static void store(Call call, Operation operation) {
         List<MemberTable> inputs = inputs(call, 2, call.count());
         MemberCommands.store(
-                call, draft -> operation.apply(call, inputs, new SetValue(draft)::add));
+                call, draft -> operation.apply(call, inputs, new SetValue(draft)::addAbsent));
     }
 
     private static List<MemberTable> inputs(Call call, int from, int to) {

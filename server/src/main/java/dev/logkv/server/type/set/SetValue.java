@@ -27,9 +27,13 @@ public final class SetValue extends MemberTable {
     public boolean add(byte[] member) {
         boolean absent = !contains(member);
         if (absent) {
-            insert(member, Bytes.EMPTY);
+            addAbsent(member);
         }
         return absent;
+    }
+
+    void addAbsent(byte[] member) {
+        insert(member, Bytes.EMPTY);
     }
 
     /** Removes and returns a random member. The set must have one. */

@@ -83,7 +83,7 @@ final class StreamClaims {
         if (advances) {
             group.setPosition(last, group.entriesRead());
         }
-        int start = reply.position();
+        long start = reply.mark();
         for (StreamId id : ids) {
             Pending old = group.pending().get(id);
             if (old != null || forces) {
@@ -144,7 +144,7 @@ final class StreamClaims {
         var deleted = new ArrayList<StreamId>();
         long[] attempts = {countMax * ATTEMPTS_PER_ENTRY};
         StreamId[] cursor = {StreamId.MIN};
-        int start = reply.position();
+        long start = reply.mark();
         group.pending()
                 .forEach(
                         from,

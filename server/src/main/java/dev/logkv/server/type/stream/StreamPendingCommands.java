@@ -72,16 +72,17 @@ final class StreamPendingCommands {
 
     /** Writes the lowest or highest pending id, or null. */
     private static void writeEdge(ReplyBuffer reply, PendingEntries pending, boolean highest) {
-        int start = reply.position();
+        boolean[] isEmpty = {true};
         pending.forEach(
                 StreamId.MIN,
                 StreamId.MAX,
                 highest,
                 entry -> {
                     reply.bulk(entry.id().toString());
+                    isEmpty[0] = false;
                     return false;
                 });
-        if (reply.position() == start) {
+        if (isEmpty[0]) {
             reply.nil();
         }
     }

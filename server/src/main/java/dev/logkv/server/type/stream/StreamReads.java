@@ -75,7 +75,7 @@ final class StreamReads {
         List<byte[]> names = call.arguments(options.keysIndex(), options.idIndex(0));
         Key ready = call.readyKey();
         var positions = new ArrayList<StreamId>();
-        int start = reply.position();
+        long start = reply.mark();
         long served = 0;
         for (int i = 0; i < names.size() && (ready == null || served == 0); i++) {
             if (ready == null || Arrays.equals(names.get(i), ready.name())) {

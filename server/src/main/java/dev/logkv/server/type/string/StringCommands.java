@@ -308,6 +308,10 @@ public final class StringCommands {
     }
 
     private static void reply(Call call, StringValue value, int from, int count) {
-        call.reply().bulk(count, (target, offset) -> value.read(from, count, target, offset));
+        call.reply()
+                .bulk(
+                        count,
+                        (done, part, target, offset) ->
+                                value.read(from + done, part, target, offset));
     }
 }

@@ -24,7 +24,7 @@ record ScoredReply(ReplyBuffer reply, boolean withScores, boolean nested) {
      * @return that number
      */
     long write(ToLongFunction<Consumer<Scored>> source) {
-        int start = reply.position();
+        long start = reply.mark();
         long count = source.applyAsLong(this::writeElement);
         reply.insert(start, () -> reply.array(withScores && !nested ? 2 * count : count));
         return count;

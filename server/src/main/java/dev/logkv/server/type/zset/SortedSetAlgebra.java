@@ -9,14 +9,13 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
-import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.member.MemberCommands;
 import dev.logkv.server.type.member.MemberTable;
 import dev.logkv.server.type.member.SetAlgebra;
+import dev.logkv.server.type.member.Union;
 import dev.logkv.server.type.set.SetValue;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
@@ -131,24 +130,8 @@ final class SortedSetAlgebra {
                 call,
                 draft -> {
                     var result = new SortedSetValue(draft);
-                    if (operation == Operation.UNION) {
-                        uniteInto(result);
-                    } else {
-                        compute(entry -> result.add(entry.member(), entry.score()));
-                    }
+                    compute(entry -> result.add(entry.member(), entry.score()));
                 });
-    }
-
-    /** Aggregates in the result itself, which needs no memory. */
-    private void uniteInto(SortedSetValue result) {
-        for (Input input : inputs) {
-            input.table().forEach(entry -> merge(result, entry.member(), input.scoreOf(entry)));
-        }
-    }
-
-    private void merge(SortedSetValue result, byte[] member, double score) {
-        double old = result.score(member);
-        result.put(member, old, Double.isNaN(old) ? score : aggregate.applyAsDouble(old, score));
     }
 
     private void count() {
@@ -159,7 +142,14 @@ final class SortedSetAlgebra {
     private void compute(Consumer<Scored> visitor) {
         Input first = inputs.getFirst();
         switch (operation) {
-            case UNION -> unite(visitor);
+            case UNION ->
+                    Union.forEach(
+                            call,
+                            inputs.stream()
+                                    .map(input -> new Union.Input(input.table(), input::scoreOf))
+                                    .toList(),
+                            aggregate,
+                            (member, score) -> visitor.accept(new Scored(member, score)));
             case INTER -> first.table().forEach(entry -> intersect(entry, visitor));
             case DIFF ->
                     SetAlgebra.difference(
@@ -168,25 +158,6 @@ final class SortedSetAlgebra {
                                     visitor.accept(
                                             new Scored(entry.member(), first.scoreOf(entry))));
         }
-    }
-
-    private void unite(Consumer<Scored> visitor) {
-        var scores = new HashMap<Bytes, Double>();
-        for (Input input : inputs) {
-            input.table()
-                    .forEach(
-                            entry -> {
-                                int before = scores.size();
-                                scores.merge(
-                                        new Bytes(entry.member()),
-                                        input.scoreOf(entry),
-                                        aggregate::applyAsDouble);
-                                if (scores.size() > before) {
-                                    MemberCommands.reserve(call, entry.member());
-                                }
-                            });
-        }
-        scores.forEach((member, score) -> visitor.accept(new Scored(member.array(), score)));
     }
 
     /** Visits an entry of the smallest input if all the others have its member. */

@@ -154,7 +154,7 @@ class StreamGroupsTest {
             server.client().call("XADD", "s", id, "f", "v".repeat(20_000));
         }
         server.run("XGROUP CREATE s g 0");
-        assertThat(server.run("XRANGE s - +")).startsWith("-OOM the reply exceeds");
+        assertThat(server.run("XRANGE s - +").length()).isGreaterThan(1 << 20);
 
         for (String reply = ""; !reply.equals("*nil"); ) {
             reply = server.run("XREADGROUP GROUP g a STREAMS s >");

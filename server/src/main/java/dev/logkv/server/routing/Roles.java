@@ -1,4 +1,4 @@
-package dev.logkv.server.control;
+package dev.logkv.server.routing;
 
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
@@ -17,19 +17,20 @@ import org.jspecify.annotations.Nullable;
  * A topology in the terms of Redis Cluster, where each slot has a master, and a node is either a
  * master or the replica of one.
  *
- * <p>A node is a master if it leads any shard. All others are replicas, even those without data,
- * because clients send commands such as {@code DBSIZE} to every master. A shard without a leader
- * gets a stand-in, because clients refuse to start, or fail commands at once, if a slot has no
- * master.
+ * <p>A node is a master if it leads any shard. Another node is the replica of a master only if it
+ * has all of that master's shards, because clients scan a replica in place of its master. The rest
+ * are replicas without a master, which clients do not use; as masters without slots, they would get
+ * commands such as {@code FLUSHALL}. A shard without a leader gets a stand-in, because clients
+ * refuse to start, or fail commands at once, if a slot has no master.
  */
-final class Roles {
+public final class Roles {
     private final Topology topology;
     private final Map<String, Member> members = new HashMap<>();
 
     /** By shard. */
     private final List<Member> masters = new ArrayList<>();
 
-    Roles(Topology topology) {
+    public Roles(Topology topology) {
         this.topology = topology;
         topology.members().forEach(member -> members.put(member.id(), member));
         for (Shard shard : topology.shards()) {
@@ -38,37 +39,53 @@ final class Roles {
         }
     }
 
-    Topology topology() {
+    public Topology topology() {
         return topology;
     }
 
-    Member self() {
+    public Member self() {
         // A node that was just removed is no longer listed.
         return members.getOrDefault(topology.self(), topology.members().getFirst());
     }
 
     /** Returns the node to which clients should send a shard's commands. */
-    Member master(Shard shard) {
+    public Member master(Shard shard) {
         return masters.get(shard.index());
     }
 
-    /** Returns the other nodes that have or should have a replica of a shard. */
-    List<Member> replicas(Shard shard) {
-        return shard.copies().stream()
-                .map(copy -> members.get(copy.member()))
-                .filter(member -> member != null && !member.equals(master(shard)))
-                .toList();
+    public boolean isMaster(Member member) {
+        return masters.contains(member);
     }
 
     /** Returns the shards of which a node is the master. */
-    List<Shard> shardsOf(Member member) {
+    public List<Shard> shardsOf(Member member) {
         return topology.shards().stream().filter(shard -> master(shard).equals(member)).toList();
     }
 
-    /** Returns the master of a node's first shard, or else of shard 0; null for a master. */
-    @Nullable Member masterOf(Member member) {
-        return masters.contains(member)
+    /** Returns the master for whose keys a node answers: itself, another, or null for none. */
+    public @Nullable Member representedBy(Member member) {
+        if (isMaster(member)) {
+            return member;
+        }
+        List<Member> covered =
+                masters.stream()
+                        .distinct()
+                        .filter(
+                                master ->
+                                        shardsOf(master).stream()
+                                                .allMatch(shard -> copy(shard, member) != null))
+                        .toList();
+        // The position among the members spreads the replicas, and is the same on every node.
+        return covered.isEmpty()
                 ? null
+                : covered.get(topology.members().indexOf(member) % covered.size());
+    }
+
+    /** Returns the same, or else the master of the node's first shard or of shard 0. */
+    public Member nearestMaster(Member member) {
+        Member represented = representedBy(member);
+        return represented != null
+                ? represented
                 : topology.shards().stream()
                         .filter(shard -> copy(shard, member) != null)
                         .map(this::master)
@@ -77,28 +94,30 @@ final class Roles {
     }
 
     /** Returns the nodes that are presented as the replicas of a node. */
-    List<Member> replicasOf(Member master) {
-        return topology.members().stream().filter(other -> master.equals(masterOf(other))).toList();
+    public List<Member> replicasOf(Member master) {
+        return topology.members().stream()
+                .filter(other -> !isMaster(other) && master.equals(representedBy(other)))
+                .toList();
     }
 
     /** Returns the sum of a node's applied log indexes. Lettuce reads from no replica with 0. */
-    long offset(Member member) {
+    public long offset(Member member) {
         return topology.shards().stream().mapToLong(shard -> offset(shard, member)).sum();
     }
 
-    static long offset(Shard shard, Member member) {
+    public static long offset(Shard shard, Member member) {
         Copy copy = copy(shard, member);
         return copy == null ? 0 : Math.max(0, copy.appliedIndex());
     }
 
     /** Returns whether a node has a shard's data, votes, and is reachable. */
-    static boolean isOnline(Shard shard, Member member) {
+    public static boolean isOnline(Shard shard, Member member) {
         return member.isReachable()
                 && (hasRole(shard, member, Role.FOLLOWER) || hasRole(shard, member, Role.LEADER));
     }
 
     /** Returns whether a node has replicas, and all are online. */
-    boolean isOnline(Member member) {
+    public boolean isOnline(Member member) {
         List<Shard> held =
                 topology.shards().stream().filter(shard -> copy(shard, member) != null).toList();
         return !held.isEmpty() && held.stream().allMatch(shard -> isOnline(shard, member));

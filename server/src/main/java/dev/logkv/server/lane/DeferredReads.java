@@ -1,0 +1,157 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.DeferredRead;
+import dev.logkv.server.connection.Gather;
+import dev.logkv.server.connection.LargeReply;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.storage.Overlay;
+import java.util.concurrent.CancellationException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a read with a large reply out of its round. The read keeps the round's view of the data: a
+ * snapshot, a copy of the pending writes, the time and its random choices. Its {@link LargeReply}
+ * runs it again after the commit.
+ */
+final class DeferredReads {
+    /** A larger reply is deferred. So much of its work is done twice, and delays other clients. */
+    private static final long BUFFERED_BYTES_MAX = 4 << 20;
+
+    /** A deferred reply takes about this much memory itself. */
+    private static final long BUFFERED_BYTES_MIN = 256 << 10;
+
+    /** The limit for a further read of a transaction whose reply is large already. */
+    private static final long SMALL_BYTES_MAX = 256;
+
+    // The estimated heap sizes, without the arguments and the pending writes.
+    private static final long READ_BYTES = 128;
+    private static final long VIEW_BYTES = 4 << 10;
+
+    /** The data of one request's reads between two of its writes. */
+    record View(Keyspace keyspace, long writes) {}
+
+    private final Keyspace keyspace;
+    private final Failures failures;
+    private final long bufferedBytesMax;
+
+    DeferredReads(Keyspace keyspace, ReplyBuffer replies, Failures failures) {
+        this.keyspace = keyspace;
+        this.failures = failures;
+        Overlay overlay = keyspace.overlay();
+        long limit = overlay.commandBytesMax();
+        bufferedBytesMax =
+                Math.clamp(limit / 4, Math.min(limit, BUFFERED_BYTES_MIN), BUFFERED_BYTES_MAX);
+        // A result that was sorted in memory would take more there than as a reply.
+        replies.preferBufferingIf(() -> overlay.reservedBytes() > bufferedBytesMax / 4);
+    }
+
+    /** Runs a handler, or defers it if its reply turns out to be large. */
+    void run(Execution execution, Call call, long seed) {
+        Command command = call.command();
+        Gather gather = execution.request().gather();
+        if (!command.isDeferrable()
+                || execution.isInScript()
+                || (gather != null && !command.has(Flag.JOINS_REPLIES))
+                || execution.client().transport().isInProcess()) {
+            command.run(call);
+            return;
+        }
+        ReplyBuffer reply = call.reply();
+        int from = reply.position();
+        // Reads share a view only while nothing is written.
+        View view = execution.view();
+        boolean isCrowded =
+                reply.replyBytes() > bufferedBytesMax
+                        && (view == null || view.writes() == keyspace.overlay().writes());
+        reply.deferAbove(
+                isCrowded
+                        ? SMALL_BYTES_MAX
+                        : gather == null
+                                ? bufferedBytesMax
+                                : bufferedBytesMax / gather.clusterShards());
+        try {
+            command.run(call);
+        } catch (ReplyBuffer.Deferral _) {
+            reply.truncate(from);
+            defer(execution, call, seed);
+        } finally {
+            reply.stopDeferring();
+        }
+    }
+
+    private void defer(Execution execution, Call call, long seed) {
+        Overlay overlay = keyspace.overlay();
+        var _ = overlay.noteExpiry(true); // the read may yet find something expired
+        View view = execution.view();
+        boolean isNew = view == null || view.writes() != overlay.writes();
+        long bytes =
+                READ_BYTES
+                        + RequestParser.heapBytes(call.request())
+                        + (isNew ? VIEW_BYTES + overlay.bytes() : 0);
+        overlay.retain(bytes);
+        if (view == null || isNew) {
+            view = new View(keyspace.fork().apply(overlay.freeze()), overlay.writes());
+            view.keyspace().setKeepsExpired(true);
+        }
+        var read =
+                new Read(
+                        execution.stepOf(call, seed),
+                        call.readyKey(),
+                        view.keyspace(),
+                        isNew,
+                        bytes,
+                        failures);
+        execution.defer(
+                view, new LargeReply.Part(call.reply().replyBytes(), call.reply().isResp3(), read));
+    }
+
+    private record Read(
+            Step step,
+            @Nullable Key readyKey,
+            Keyspace keyspace,
+            boolean ownsView,
+            long bytes,
+            Failures failures)
+            implements DeferredRead {
+        @Override
+        public void writeTo(ReplyBuffer reply, LongConsumer memory) {
+            Overlay overlay = keyspace.overlay();
+            overlay.meterMemory(memory);
+            overlay.begin();
+            keyspace.seedRandom(step.seed());
+            try {
+                step.command()
+                        .run(
+                                new Call(
+                                        step.command(),
+                                        step.arguments(),
+                                        step,
+                                        keyspace,
+                                        reply,
+                                        readyKey));
+            } catch (CancellationException e) {
+                throw e;
+            } catch (RuntimeException | Error e) {
+                throw failures.ofCommand(e);
+            } finally {
+                overlay.rollBack();
+                keyspace.events().clear();
+            }
+        }
+
+        @Override
+        public void close() {
+            if (ownsView) {
+                var _ = keyspace.overlay().drain();
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.logkv.server.resp;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Runs a handler, and passes its reply on in pieces, so that a reply of any size takes bounded
+ * memory. Not thread-safe.
+ *
+ * <p>Some handlers insert a count before elements that they have already written. From the first
+ * piece that awaits such a count, the run only collects the counts, and the handler then runs
+ * again. It must write the same bytes each time.
+ */
+public final class ReplyPieces {
+    /** Receives the reply. */
+    public interface Sink {
+        /** Takes the next bytes. It is also called without any while counts are collected. */
+        void write(byte[] bytes, int from, int count);
+    }
+
+    public static final int PIECE_BYTES = 64 << 10;
+
+    private final Sink sink;
+
+    /** What belongs before the bytes at each offset of the handler's output. */
+    private final TreeMap<Long, byte[]> insertions = new TreeMap<>();
+
+    private long sentBytes;
+    private long writtenBytes;
+    private boolean isCounting;
+    private boolean isRepeating;
+
+    private ReplyPieces(Sink sink) {
+        this.sink = sink;
+    }
+
+    /**
+     * Writes a handler's reply. An error of the handler becomes the reply, if nothing has been
+     * sent.
+     *
+     * @throws CommandException if the handler fails after that
+     */
+    public static void write(Consumer<ReplyBuffer> handler, boolean resp3, Sink sink) {
+        var pieces = new ReplyPieces(sink);
+        try {
+            pieces.runAll(handler, resp3);
+        } catch (CommandException e) {
+            if (pieces.sentBytes > 0) {
+                throw e;
+            }
+            new ReplyPieces(sink).run(reply -> reply.error(e.reply()), resp3);
+        }
+    }
+
+    /** Takes the handler's output from an offset on, before which a count may still be missing. */
+    void take(long offset, byte[] bytes, int count, boolean awaitsCount) {
+        writtenBytes = offset + count;
+        isCounting |= awaitsCount && !isRepeating;
+        if (isCounting || offset < sentBytes) {
+            sink.write(bytes, 0, 0);
+            return;
+        }
+        sentBytes = writtenBytes;
+        int from = 0;
+        while (!insertions.isEmpty() && insertions.firstKey() < writtenBytes) {
+            Map.Entry<Long, byte[]> next = insertions.pollFirstEntry();
+            int to = (int) (next.getKey() - offset);
+            sink.write(bytes, from, to - from);
+            sink.write(next.getValue(), 0, next.getValue().length);
+            from = to;
+        }
+        sink.write(bytes, from, count - from);
+    }
+
+    /** Takes what belongs before output that was taken earlier. An outer count comes later. */
+    void insert(long offset, byte[] bytes) {
+        if (!isRepeating) {
+            insertions.merge(offset, bytes, ReplyPieces::prepend);
+        }
+    }
+
+    private void runAll(Consumer<ReplyBuffer> handler, boolean resp3) {
+        run(handler, resp3);
+        if (isCounting) {
+            long counted = writtenBytes;
+            isCounting = false;
+            isRepeating = true;
+            run(handler, resp3);
+            if (writtenBytes != counted) {
+                throw new IllegalStateException("a reply has changed between two runs");
+            }
+        }
+    }
+
+    private void run(Consumer<ReplyBuffer> handler, boolean resp3) {
+        ReplyBuffer reply = ReplyBuffer.inPieces(this, resp3);
+        handler.accept(reply);
+        reply.passOn();
+    }
+
+    private static byte[] prepend(byte[] inner, byte[] outer) {
+        return ByteBuffer.allocate(outer.length + inner.length).put(outer).put(inner).array();
+    }
+}

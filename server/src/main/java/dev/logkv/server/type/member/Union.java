@@ -1,0 +1,131 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.storage.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.ObjDoubleConsumer;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The union of sets or sorted sets, as a merge that needs no memory per member. */
+public final class Union {
+    /** An input, and the score of each of its entries. */
+    public record Input(MemberTable table, ToDoubleFunction<MemberTable.Entry> score) {}
+
+    /** An input that has a member left. */
+    private static final class Head implements Comparable<Head> {
+        final int index;
+        final HashOrder cursor;
+        long hash;
+
+        Head(int index, HashOrder cursor) {
+            this.index = index;
+            this.cursor = cursor;
+        }
+
+        @Override
+        public int compareTo(Head other) {
+            return hash != other.hash ? Long.compare(hash, other.hash) : index - other.index;
+        }
+    }
+
+    /** Up to this many members keep the order of their inputs, as in Redis's compact encodings. */
+    private static final int ORDERED_MEMBERS_MAX = 512;
+
+    private final Call call;
+    private final List<Input> inputs;
+    private final DoubleBinaryOperator aggregate;
+    private final ObjDoubleConsumer<byte[]> visitor;
+
+    // The members whose inputs are not all seen yet: the first, and the others in their order.
+    private byte @Nullable [] first;
+    private double firstScore;
+    private final Map<Bytes, Double> others = new LinkedHashMap<>();
+
+    private Union(
+            Call call,
+            List<Input> inputs,
+            DoubleBinaryOperator aggregate,
+            ObjDoubleConsumer<byte[]> visitor) {
+        this.call = call;
+        this.inputs = inputs;
+        this.aggregate = aggregate;
+        this.visitor = visitor;
+    }
+
+    /** Visits each member of any input once, with its scores aggregated in the inputs' order. */
+    public static void forEach(
+            Call call,
+            List<Input> inputs,
+            DoubleBinaryOperator aggregate,
+            ObjDoubleConsumer<byte[]> visitor) {
+        var union = new Union(call, inputs, aggregate, visitor);
+        long members = inputs.stream().mapToLong(input -> input.table().size()).sum();
+        if (members <= ORDERED_MEMBERS_MAX
+                && inputs.stream().allMatch(input -> input.table().item().isInline())) {
+            inputs.forEach(input -> input.table().forEach(entry -> union.add(input, entry)));
+        } else {
+            union.merge();
+        }
+        union.visitAdded();
+    }
+
+    private void merge() {
+        var all = new ArrayList<Head>();
+        try {
+            var heads = new PriorityQueue<Head>();
+            for (Input input : inputs) {
+                all.add(new Head(all.size(), HashOrder.of(call, input.table())));
+                advance(all.getLast(), heads);
+            }
+            for (long hash = -1; !heads.isEmpty(); ) {
+                Head head = heads.remove();
+                if (head.hash != hash) {
+                    visitAdded();
+                    hash = head.hash;
+                }
+                add(inputs.get(head.index), head.cursor.entry());
+                advance(head, heads);
+            }
+        } finally {
+            all.forEach(head -> head.cursor.close());
+        }
+    }
+
+    private static void advance(Head head, Queue<Head> heads) {
+        head.hash = head.cursor.next();
+        if (head.hash >= 0) {
+            heads.add(head);
+        }
+    }
+
+    private void add(Input input, MemberTable.Entry entry) {
+        double score = input.score().applyAsDouble(entry);
+        if (first == null) {
+            first = entry.member();
+            firstScore = score;
+        } else if (Arrays.equals(first, entry.member())) {
+            firstScore = aggregate.applyAsDouble(firstScore, score);
+        } else {
+            others.merge(new Bytes(entry.member()), score, aggregate::applyAsDouble);
+        }
+    }
+
+    private void visitAdded() {
+        if (first != null) {
+            visitor.accept(first, firstScore);
+            first = null;
+        }
+        if (!others.isEmpty()) {
+            others.forEach((member, score) -> visitor.accept(member.array(), score));
+            others.clear();
+        }
+    }
+}
