@@ -25,6 +25,8 @@ public final class ServerCommand {
         add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
         add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
         add(server, "beyond-memory", new BeyondMemory(), "Cold reads beside Kvrocks. Needs root.");
+        add(server, "results", new LargeResults(), "The CPU time of commands with large results.");
+        add(server, "reply", new LargeReply(), "One large reply in little memory. Needs root.");
         return server;
     }
 
