@@ -279,7 +279,7 @@ public final class Item {
                     case HASH, STREAM -> 1;
                     case SET, ZSET -> 2;
                 };
-        keyspace().overlay().expectWrites(source.size * writesPerMember * Write.OVERHEAD_BYTES);
+        keyspace().overlay().expectEntries(source.size * writesPerMember);
         adopt(source);
         if (!source.isInline()) {
             elementBuckets()

@@ -247,7 +247,11 @@ public final class BucketView {
                                 && previous == null
                                 && deleted.covering(key.array()) == null
                                 && take(key, taken));
-        return taken.stream().mapToLong(Write::bytes).sum();
+        long bytes = 0;
+        for (Write write : taken) {
+            bytes += write.bytes();
+        }
+        return bytes;
     }
 
     /** A range that has since been spilled may have removed the write. */

@@ -76,7 +76,7 @@ public final class Overlay {
     private boolean grows;
     private boolean sawExpiry;
     private long commitBytesMax;
-    private int undoCountMax = Integer.MAX_VALUE;
+    private long undoCountMax = Long.MAX_VALUE;
     private boolean hasOverflowed;
     private boolean isRoundFull;
     private @Nullable CommandException refusal;
@@ -213,7 +213,7 @@ public final class Overlay {
      * must then let it spill, which is faster than so large a map.
      */
     public void overflowEarly() {
-        undoCountMax = undoLog.size() + EARLY_OVERFLOW_WRITES;
+        undoCountMax = (long) undoLog.size() + EARLY_OVERFLOW_WRITES;
     }
 
     /** Learns of the id of a new value, under which and above which nothing is stored yet. */
@@ -272,7 +272,7 @@ public final class Overlay {
         }
         long spilled = spill == null ? 0 : spill.position();
         savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled, newIds.size()));
-        undoCountMax = Integer.MAX_VALUE;
+        undoCountMax = Long.MAX_VALUE;
         hasOverflowed = false;
         workingBytes = retainedBytes;
     }
@@ -333,6 +333,19 @@ public final class Overlay {
     public void expectWrites(long size) {
         if (!isSpilling) {
             checkWrites(size);
+        }
+    }
+
+    /** Like {@link #expectWrites}, for at least this many writes to different keys. */
+    public void expectEntries(long count) {
+        checkCount(count);
+        expectWrites(count * Write.OVERHEAD_BYTES);
+    }
+
+    private void checkCount(long more) {
+        if (undoLog.size() + more > undoCountMax) {
+            hasOverflowed = true;
+            throw new Postponed();
         }
     }
 
@@ -425,10 +438,8 @@ public final class Overlay {
 
     /** Accounts for a change that is about to be made, and returns its serial number. */
     long beforeChange(Undo undo, long moreBytes) {
-        if (undoLog.size() > undoCountMax) {
-            hasOverflowed = true;
-            throw new Postponed();
-        }
+        checkCount(1);
+
         expectWrites(bytes + moreBytes - savepoints.getFirst().bytes());
         if (!undo.restoresStateSince(savepoints.getLast().serial())) {
             undoLog.add(undo);

@@ -4,6 +4,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.type.KeyChanges;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,17 @@ public final class MemberCommands {
         builder.accept(draft);
         KeyChanges.replace(destination, draft, event);
         call.reply().integer(draft.size());
+    }
+
+    /** Spares a union that must spill the attempt in memory. It has at least its largest input. */
+    public static void expectUnion(Call call, List<MemberTable> inputs) {
+        long members =
+                inputs.stream()
+                        .filter(input -> !input.item().isInline())
+                        .mapToLong(MemberTable::size)
+                        .max()
+                        .orElse(0);
+        call.keyspace().overlay().expectEntries(2 * members);
     }
 
     /** Counts the memory of bytes that the handler keeps in a Java collection. */

@@ -84,7 +84,7 @@ public final class SetCommands {
         group.grow("sunionstore", -3, "destination " + keys)
                 .keys(KeyPositions.ALL, WRITE, READ)
                 .ordinary()
-                .runs(call -> store(call, SetCommands::union));
+                .runs(call -> store(call, SetCommands::storedUnion));
         group.read("sdiff", -2, keys)
                 .keys(KeyPositions.ALL, READ)
                 .ordinary()
@@ -122,6 +122,11 @@ public final class SetCommands {
         MemberTable largest = Collections.max(inputs, Comparator.comparingLong(MemberTable::size));
         ordered.addFirst(ordered.remove(inputs.indexOf(largest)));
         union(call, ordered, visitor);
+    }
+
+    private static void storedUnion(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+        MemberCommands.expectUnion(call, inputs);
+        union(call, inputs, visitor);
     }
 
     private static void difference(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {

@@ -126,6 +126,9 @@ final class SortedSetAlgebra {
     }
 
     private void store() {
+        if (operation == Operation.UNION) {
+            MemberCommands.expectUnion(call, tables());
+        }
         MemberCommands.store(
                 call,
                 draft -> {
