@@ -37,24 +37,12 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-server</artifactId>
         </dependency>
-        <!-- Ratis and Jedis log through SLF4J, and that through the JDK. -->
+        <!-- Ratis logs through SLF4J, and that through the JDK. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-jdk14</artifactId>
             <version>${slf4j.version}</version>
             <scope>runtime</scope>
-        </dependency>
-        <!-- For 'migrate' only, which uses the plain connection: no pools, JSON or tokens. -->
-        <dependency>
-            <groupId>redis.clients</groupId>
-            <artifactId>jedis</artifactId>
-            <version>${jedis.version}</version>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
         <dependency>
             <groupId>info.picocli</groupId>
@@ -84,6 +72,19 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-testkit</artifactId>
             <scope>test</scope>
+        </dependency>
+        <!-- The tests use the plain connection: no pools, JSON or tokens. -->
+        <dependency>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+            <version>${jedis.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
     </dependencies>
 

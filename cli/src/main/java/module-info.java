@@ -1,5 +1,4 @@
 /** The logkv command. */
-@SuppressWarnings("requires-automatic") // Jedis only has an automatic module name
 module dev.logkv.cli {
     requires de.siegmar.fastcsv;
     requires dev.logkv;
@@ -14,7 +13,6 @@ module dev.logkv.cli {
     requires static dev.logkv.server;
     requires static java.logging;
     requires static jdk.management;
-    requires static redis.clients.jedis;
 
     // picocli fills the annotated fields of the commands by reflection
     opens dev.logkv.cli to

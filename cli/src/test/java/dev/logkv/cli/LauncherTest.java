@@ -154,16 +154,8 @@ class LauncherTest {
     }
 
     @Test
-    void jedis_isOnlyForMigrate() throws Exception {
-        String jedis = "cli/target/launcher/lib/jedis-8.jar";
-        create(checkout.resolve(jedis), "");
-
-        List<String> arguments = run(Map.of(), "--debug", "migrate");
-
-        assertThat(modulePath(arguments)).containsAll(JARS).contains(jedis);
-        assertThat(entries(arguments, "-cp"))
-                .containsExactly("cli/target/launcher/lib/slf4j-api-2.jar");
-        assertThat(modulePath(run(Map.of(), "serve", "d"))).doesNotContain(jedis);
+    void migrate_getsTheServersJars() throws Exception {
+        assertThat(modulePath(run(Map.of(), "--debug", "migrate"))).containsAll(JARS);
     }
 
     @Test

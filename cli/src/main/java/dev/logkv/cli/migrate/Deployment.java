@@ -203,9 +203,10 @@ final class Deployment implements AutoCloseable {
         Outage outage = null;
         for (Map.Entry<Endpoint, List<Request>> part : parts.entrySet()) {
             Node node = node(part.getKey());
+            long start = node.input.position();
             try {
                 replies.addAll(node.receive(part.getValue().size(), bytesMax - bytes));
-                bytes += node.receivedBytes();
+                bytes += node.input.position() - start;
             } catch (Outage e) {
                 outage = Objects.requireNonNullElse(outage, e);
             }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * The {@code migrate} command. It names no class of the server or of Jedis, because the help loads
- * it without their jars.
+ * The {@code migrate} command. It names no class of the server, because the help loads it without
+ * that jar.
  */
 @Command(
         name = "migrate",

@@ -3,32 +3,36 @@ package dev.logkv.cli.migrate;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.server.client.Endpoint;
-import java.io.FilterInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.PushConsumerChain;
-import redis.clients.jedis.exceptions.JedisConnectionException;
-import redis.clients.jedis.exceptions.JedisDataException;
-import redis.clients.jedis.util.RedisInputStream;
 
 /**
- * A connection to one server. It is Jedis's plain connection, which never resends a command, with a
- * limit on the bytes of replies. After any exception, it must be closed.
+ * A RESP2 connection to one server. Unlike a client library, it limits the bytes of replies before
+ * it allocates them, and never resends a command. After any exception, it must be closed.
  */
 final class Node implements AutoCloseable {
 
     private static final int CONNECT_MILLIS_MAX = 10_000;
-    private static final int INPUT_BUFFER_BYTES = 32 << 10;
+    private static final int OUTPUT_BUFFER_BYTES = 64 << 10;
+
+    /** Far more than any reply nests, and far less than overflows the stack. */
+    private static final int DEPTH_MAX = 32;
+
+    /** Strings up to this size are not worth a temporary file. */
+    private static final int UNMAPPED_BYTES_MAX = 1024;
 
     private static final Pattern TEMPORARY =
             Pattern.compile("(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|UNKNOWN|LOADING|BUSY|MASTERDOWN)\\b");
@@ -38,15 +42,20 @@ final class Node implements AutoCloseable {
             Pattern.compile(
                     "(DISKFULL|MISCONF|IOERR|READONLY|NOREPLICAS|DENIED|OOM command not allowed)\\b");
 
+    /** For what replication sends, which is not a reply. */
+    final RespInput input;
+
     private final Login login;
     private final String name;
     private final Socket socket = new Socket();
-    private final MeteredInput input;
-    private final Wire wire;
-    private final InputStream unmetered;
-    private @Nullable RespInput raw;
+    private final OutputStream output;
     private int database;
-    private @Nullable Outage failedSend;
+
+    /** What {@link #receive} throws once it has read all that it can. */
+    private @Nullable Outage outage;
+
+    /** The position of the input up to which the current replies may be held on the heap. */
+    private long heapEnd;
 
     /** Connects and authenticates. */
     Node(Login login, Endpoint endpoint, Duration timeout) {
@@ -60,9 +69,8 @@ final class Node implements AutoCloseable {
             socket.setSoTimeout(millis);
             socket.setTcpNoDelay(true);
             Socket secured = login.tls == null ? socket : login.tls.secure(socket, endpoint);
-            unmetered = secured.getInputStream();
-            input = new MeteredInput(unmetered);
-            wire = new Wire(secured, new RedisInputStream(input, INPUT_BUFFER_BYTES));
+            input = new RespInput(secured.getInputStream()::read);
+            output = new BufferedOutputStream(secured.getOutputStream(), OUTPUT_BUFFER_BYTES);
             authenticate();
         } catch (IOException e) {
             close();
@@ -105,10 +113,12 @@ final class Node implements AutoCloseable {
     /** Sends a pipeline. If that fails, {@link #receive} throws. */
     void send(List<Request> requests) {
         try {
-            requests.forEach(request -> wire.sendCommand(request.arguments()));
-            wire.flush();
-        } catch (JedisConnectionException e) {
-            failedSend = broken(e);
+            for (Request request : requests) {
+                request.writeTo(output);
+            }
+            output.flush();
+        } catch (IOException e) {
+            outage = broken(e);
         }
     }
 
@@ -118,28 +128,22 @@ final class Node implements AutoCloseable {
      * @throws Refusal if they have more than about this many bytes
      */
     List<Reply> receive(int count, long bytesMax) {
-        if (failedSend != null) {
-            throw failedSend;
+        return receive(count, bytesMax, null);
+    }
+
+    /** With an arena, strings beyond the limit are not refused, but mapped from temporary files. */
+    List<Reply> receive(int count, long bytesMax, @Nullable Arena arena) {
+        if (outage != null) {
+            throw outage;
         }
-        input.count = 0;
-        input.limit = bytesMax;
+        heapEnd = input.position() + bytesMax;
         List<Reply> replies = new ArrayList<>(count);
-        Outage outage = null;
-        for (int i = 0; i < count; i++) {
-            try {
-                replies.add(new Reply(wire.getUnflushedObject()));
-            } catch (JedisDataException e) {
-                try {
-                    replies.add(new Reply(refusal(String.valueOf(e.getMessage()))));
-                } catch (Outage temporary) {
-                    outage = Objects.requireNonNullElse(outage, temporary);
-                }
-            } catch (JedisConnectionException e) {
-                throw broken(e);
-            } catch (OutOfMemoryError _) {
-                // Jedis allocates a string's announced length before it reads any of it.
-                throw tooLarge();
+        try {
+            while (replies.size() < count) {
+                replies.add(new Reply(readValue(0, arena)));
             }
+        } catch (IOException e) {
+            throw broken(e);
         }
         if (outage != null) {
             throw outage;
@@ -147,17 +151,54 @@ final class Node implements AutoCloseable {
         return replies;
     }
 
-    /** Returns the bytes that the last {@link #receive} has read. */
-    long receivedBytes() {
-        return input.count;
+    private @Nullable Object readValue(int depth, @Nullable Arena arena) throws IOException {
+        if (arena == null && input.position() > heapEnd) {
+            throw tooLarge();
+        }
+        String line = input.line();
+        char marker = line.isEmpty() || depth > DEPTH_MAX ? ' ' : line.charAt(0);
+        return switch (marker) {
+            case '+' -> line.substring(1).getBytes(StandardCharsets.ISO_8859_1);
+            case '-' -> readError(line.substring(1));
+            case ':' -> RespInput.number(marker, line);
+            case '$' -> readString(RespInput.number(marker, line), arena);
+            case '*' -> readArray(RespInput.number(marker, line), depth, arena);
+            default -> throw new IOException(RespInput.unexpected(line).getMessage());
+        };
     }
 
-    /** Returns the input itself, to be used instead of {@link #receive} for a whole pipeline. */
-    RespInput raw() {
-        if (raw == null) {
-            raw = new RespInput(unmetered::read);
+    private @Nullable Refusal readError(String error) {
+        try {
+            return refusal(error);
+        } catch (Outage e) {
+            outage = Objects.requireNonNullElse(outage, e);
+            return null;
         }
-        return raw;
+    }
+
+    private @Nullable Object readString(long length, @Nullable Arena arena) throws IOException {
+        if (length < 0) {
+            return null;
+        }
+        if (length <= Math.max(UNMAPPED_BYTES_MAX, heapEnd - input.position())) {
+            return input.string(length);
+        }
+        if (arena == null) {
+            throw tooLarge();
+        }
+        try (FileChannel file = Spool.temporaryFile()) {
+            input.string(length, part -> Spool.write(file, part));
+            return Spool.map(file, arena);
+        }
+    }
+
+    private @Nullable Object readArray(long count, int depth, @Nullable Arena arena)
+            throws IOException {
+        List<@Nullable Object> elements = new ArrayList<>();
+        while (elements.size() < count) {
+            elements.add(readValue(depth + 1, arena));
+        }
+        return count < 0 ? null : elements;
     }
 
     void setTimeout(Duration timeout) throws IOException {
@@ -183,9 +224,8 @@ final class Node implements AutoCloseable {
         return new Refusal(message, error.startsWith("OOM"));
     }
 
-    Outage broken(Exception e) {
-        String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
-        return new Outage("the connection to " + name + " failed: " + cause, e);
+    Outage broken(IOException e) {
+        return new Outage("the connection to " + name + " failed: " + e.getMessage(), e);
     }
 
     private static Refusal tooLarge() {
@@ -204,41 +244,4 @@ final class Node implements AutoCloseable {
         }
     }
 
-    private static final class Wire extends Connection {
-        private final RedisInputStream input;
-
-        Wire(Socket socket, RedisInputStream input) {
-            super(() -> socket);
-            this.input = input;
-        }
-
-        @Override
-        protected Object protocolRead(RedisInputStream unmetered, PushConsumerChain pushes) {
-            return super.protocolRead(input, pushes);
-        }
-
-        @Override
-        public void flush() {
-            super.flush();
-        }
-    }
-
-    private static final class MeteredInput extends FilterInputStream {
-        long count;
-        long limit;
-
-        MeteredInput(InputStream in) {
-            super(in);
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            if (count > limit) {
-                throw tooLarge();
-            }
-            int read = in.read(buffer, offset, length);
-            count += Math.max(read, 0);
-            return read;
-        }
-    }
 }

@@ -60,7 +60,7 @@ final class ReplicaLink implements AutoCloseable {
         try {
             file.truncate(0);
             progress.describe(
-                    () -> "receiving the snapshot: " + Humanize.bytes(link.raw().position()));
+                    () -> "receiving the snapshot: " + Humanize.bytes(link.input.position()));
             Runnable tick = () -> progress.advance(0);
             String reply = request(link, "?", -1, tick);
             Matcher full = FULL.matcher(reply);
@@ -71,7 +71,7 @@ final class ReplicaLink implements AutoCloseable {
             received = Long.parseLong(full.group(2));
             applied = received;
             readSnapshot(
-                    link.raw(),
+                    link.input,
                     nextLine(link, tick),
                     part -> {
                         Spool.write(file, part);
@@ -172,7 +172,7 @@ final class ReplicaLink implements AutoCloseable {
                 ackNanos = Pace.REAL.nanos();
             }
             try {
-                store(link.raw().some(Long.MAX_VALUE));
+                store(link.input.some(Long.MAX_VALUE));
                 heardNanos = Pace.REAL.nanos();
             } catch (SocketTimeoutException e) {
                 if (Pace.REAL.hasPassed(timeout, heardNanos)) {
@@ -249,7 +249,7 @@ final class ReplicaLink implements AutoCloseable {
         String line;
         do {
             tick.run();
-            line = link.raw().line();
+            line = link.input.line();
         } while (line.isEmpty());
         if (line.startsWith("-")) {
             throw noReplicas(link.refusal(line.substring(1)));

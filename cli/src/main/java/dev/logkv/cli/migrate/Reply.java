@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A RESP2 reply. If it is an error, all accessors but {@link #refusal} throw it.
  *
- * @param value bytes, a number, a list of such values, a {@link Refusal}, or null
+ * @param value bytes on the heap or mapped, a number, a list of values, a {@link Refusal}, or null
  */
 record Reply(@Nullable Object value) {
 

@@ -1,16 +1,18 @@
 package dev.logkv.cli.migrate;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import redis.clients.jedis.CommandArguments;
-import redis.clients.jedis.args.Rawable;
 
 /** A command with its arguments, and the key or bucket that routes it in a cluster. */
 final class Request {
 
     /** What a LogKV server counts for each argument, besides its length. */
     private static final int ARGUMENT_OVERHEAD_BYTES = 32;
+
+    private static final byte[] LINE_END = {'\r', '\n'};
 
     final byte[] route;
     private final List<byte[]> words = new ArrayList<>();
@@ -53,12 +55,12 @@ final class Request {
         return bytes;
     }
 
-    /** Returns it in Jedis's form, without copying the arguments. */
-    CommandArguments arguments() {
-        var arguments = new CommandArguments(words::getFirst);
-        for (byte[] word : words.subList(1, words.size())) {
-            arguments.add((Rawable) () -> word);
+    void writeTo(OutputStream output) throws IOException {
+        output.write(("*" + words.size() + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        for (byte[] word : words) {
+            output.write(("$" + word.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            output.write(word);
+            output.write(LINE_END);
         }
-        return arguments;
     }
 }

@@ -7,10 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/**
- * Reads RESP2 piece by piece, and counts the bytes. Unlike a client library, it can pass a string
- * on without holding it, and read what replication sends between replies.
- */
+/** Reads the lines and strings of RESP2 and counts their bytes. It need not hold a string whole. */
 final class RespInput {
     /** Like {@link java.io.InputStream#read(byte[])}. */
     interface Source {
@@ -43,7 +40,7 @@ final class RespInput {
 
     static CommandFailure unexpected(String line) {
         return CommandFailure.unusable(
-                "the source has sent the unexpected line "
+                "a server has sent the unexpected line "
                         + Subject.quote(line.getBytes(StandardCharsets.ISO_8859_1)));
     }
 

@@ -5,10 +5,8 @@ import dev.logkv.server.rdb.Payloads;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbValue;
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -41,7 +39,6 @@ final class SourceProbe implements AutoCloseable {
     private final KeyReader reader;
     private final ReplicaLink link;
     private @Nullable Node node;
-    private long heapBytes;
 
     SourceProbe(Login login, Duration timeout, Deployment source, ReplicaLink link) {
         this.login = login;
@@ -144,7 +141,6 @@ final class SourceProbe implements AutoCloseable {
     private List<Reply> transact(int database, List<Request> reads, Arena arena) {
         Node open = node == null ? new Node(login, login.endpoint, timeout) : node;
         node = open;
-        heapBytes = 0;
         try {
             open.select(database);
             open.send(
@@ -154,48 +150,12 @@ final class SourceProbe implements AutoCloseable {
                                     List.of(Request.keyless("EXEC")))
                             .flatMap(List::stream)
                             .toList());
-            for (int i = 0; i <= reads.size(); i++) {
-                new Reply(next(open, arena)).check();
-            }
-            return new Reply(next(open, arena)).list();
-        } catch (IOException e) {
-            close();
-            throw open.broken(e);
+            List<Reply> replies = open.receive(reads.size() + 2, HEAP_BYTES_MAX, arena);
+            replies.forEach(Reply::check);
+            return replies.getLast().list();
         } catch (RuntimeException e) {
             close();
             throw e;
-        }
-    }
-
-    private @Nullable Object next(Node from, Arena arena) throws IOException {
-        String line = from.raw().line();
-        char marker = line.isEmpty() ? ' ' : line.charAt(0);
-        return switch (marker) {
-            case '+' -> line;
-            case '-' -> from.refusal(line.substring(1));
-            case ':' -> RespInput.number(marker, line);
-            case '$' -> string(from.raw(), RespInput.number(marker, line), arena);
-            default -> {
-                List<@Nullable Object> elements = new ArrayList<>();
-                for (long left = RespInput.number('*', line); left > 0; left--) {
-                    elements.add(next(from, arena));
-                }
-                yield elements;
-            }
-        };
-    }
-
-    private @Nullable Object string(RespInput input, long length, Arena arena) throws IOException {
-        if (length < 0) {
-            return null;
-        }
-        if (length <= Math.max(1024, HEAP_BYTES_MAX - heapBytes)) {
-            heapBytes += length;
-            return input.string(length);
-        }
-        try (FileChannel file = Spool.temporaryFile()) {
-            input.string(length, part -> Spool.write(file, part));
-            return Spool.map(file, arena);
         }
     }
 

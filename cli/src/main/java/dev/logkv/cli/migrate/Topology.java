@@ -1,14 +1,13 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.server.client.Endpoint;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import redis.clients.jedis.Protocol;
-import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
  * Which master has which slots. A standalone server has them all.
@@ -17,6 +16,11 @@ import redis.clients.jedis.util.JedisClusterCRC16;
  * @param members the client ports of masters and replicas, with their node ids in a cluster
  */
 record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> members) {
+
+    private static final int SLOTS = 16_384;
+
+    /** Of CRC-16/XMODEM, by which Redis Cluster hashes keys. */
+    private static final int POLYNOMIAL = 0x1021;
 
     static Topology standalone(Endpoint server) {
         return new Topology(new TreeMap<>(Map.of(0, server)), Map.of());
@@ -39,7 +43,7 @@ record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> me
                 members.put(endpoint(node, asked, login), node.at(2).text());
             }
         }
-        if (covered != Protocol.CLUSTER_HASHSLOTS) {
+        if (covered != SLOTS) {
             throw new Outage("some slots of the " + login.side + " have no master", null);
         }
         return new Topology(owners, members);
@@ -64,7 +68,23 @@ record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> me
     }
 
     int slot(byte[] key) {
-        return isCluster() ? JedisClusterCRC16.getSlot(key) : 0;
+        return isCluster() ? hashSlot(key) : 0;
+    }
+
+    /** Hashes the text in a key's first braces, or the whole key if there is none. */
+    static int hashSlot(byte[] key) {
+        String text = new String(key, StandardCharsets.ISO_8859_1);
+        int open = text.indexOf('{');
+        int close = open < 0 ? -1 : text.indexOf('}', open);
+        String hashed = close > open + 1 ? text.substring(open + 1, close) : text;
+        int crc = 0;
+        for (int i = 0; i < hashed.length(); i++) {
+            crc ^= hashed.charAt(i) << Byte.SIZE;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                crc = (crc << 1) ^ ((crc & 0x8000) == 0 ? 0 : POLYNOMIAL);
+            }
+        }
+        return crc & (SLOTS - 1);
     }
 
     Endpoint owner(int slot) {
