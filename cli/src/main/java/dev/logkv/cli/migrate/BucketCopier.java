@@ -16,11 +16,13 @@ final class BucketCopier {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(byte[] key, byte[] value, long deadline) {}
 
-    private final Job job;
+    private final Deployment source;
+    private final Destination target;
     private final byte[] bucket;
 
-    BucketCopier(Job job, byte[] bucket) {
-        this.job = job;
+    BucketCopier(Deployment source, Destination target, byte[] bucket) {
+        this.source = source;
+        this.target = target;
         this.bucket = bucket;
     }
 
@@ -38,28 +40,31 @@ final class BucketCopier {
 
     /** Returns the number of entries that were copied. */
     long copy() {
-        Paged<Entry> entries = entries(job.source());
+        Paged<Entry> entries = entries(source);
         long copied = 0;
         try {
             if (entries.peek() == null) {
-                job.progress().repeat(this::createEmpty);
+                target.progress.repeat(this::createEmpty);
             }
             while (entries.peek() != null) {
                 List<Entry> page = entries.restOfPage();
-                Map<byte[], Refusal> refused = job.progress().retry(() -> write(page));
+                Map<byte[], Refusal> refused = target.progress.retry(() -> write(page));
                 refused.forEach((key, refusal) -> report(Kind.NOT_COPIED, key, refusal.reason()));
                 copied += page.size() - refused.size();
-                job.progress().advance(page.size());
+                target.progress.advance(page.size());
             }
         } catch (Refusal e) {
             String reason = "stopped after " + Humanize.count(copied) + " entries: " + e.reason();
-            job.report().add(Kind.NOT_COPIED, Subject.bucket(bucket), reason);
+            target.report.add(Kind.NOT_COPIED, Subject.bucket(bucket), reason);
         }
         return copied;
     }
 
     private void createEmpty() {
-        Writes writes = job.writes();
+        Writes writes = target.writes(
+                (_, refusal) -> {
+                    throw refusal;
+                });
         writes.add(Request.of("KV.PUT", bucket, "", ""));
         writes.add(Request.of("KV.DEL", bucket, ""));
         writes.flush();
@@ -67,10 +72,10 @@ final class BucketCopier {
 
     private Map<byte[], Refusal> write(List<Entry> entries) {
         Map<byte[], Refusal> refused = new TreeMap<>(Arrays::compareUnsigned);
-        Writes writes = job.writes(refused::put);
+        Writes writes = target.writes(refused::put);
         for (Entry entry : entries) {
             Request put = Request.of("KV.PUT", bucket, entry.key(), entry.value());
-            long deadline = job.clocks().translate(bucket, entry.deadline());
+            long deadline = target.clocks.translate(bucket, entry.deadline());
             writes.add(entry.key(), deadline == Clocks.NEVER ? put : put.add("PXAT", deadline));
         }
         writes.flush();
@@ -79,19 +84,19 @@ final class BucketCopier {
 
     /** Reports the differences, and returns the number of equal entries. */
     long verify() {
-        Paged<Entry> source = entries(job.source());
-        Paged<Entry> target = entries(job.target());
+        Paged<Entry> from = entries(source);
+        Paged<Entry> to = entries(target.deployment);
         long equal = 0;
         try {
-            while (source.peek() != null || target.peek() != null) {
-                int order = order(source.peek(), target.peek());
-                Entry expected = order <= 0 ? source.next() : null;
-                Entry actual = order >= 0 ? target.next() : null;
-                equal += job.progress().retry(() -> isEqual(expected, actual)) ? 1 : 0;
-                job.progress().advance(1);
+            while (from.peek() != null || to.peek() != null) {
+                int order = order(from.peek(), to.peek());
+                Entry expected = order <= 0 ? from.next() : null;
+                Entry actual = order >= 0 ? to.next() : null;
+                equal += target.progress.retry(() -> isEqual(expected, actual)) ? 1 : 0;
+                target.progress.advance(1);
             }
         } catch (Refusal e) {
-            job.report().add(Kind.DIFFERS, Subject.bucket(bucket), e.reason());
+            target.report.add(Kind.DIFFERS, Subject.bucket(bucket), e.reason());
         }
         return equal;
     }
@@ -106,12 +111,12 @@ final class BucketCopier {
     private boolean isEqual(@Nullable Entry expected, @Nullable Entry actual) {
         if (expected == null) {
             reportUnlessDue(
-                    job.target(), Objects.requireNonNull(actual), "it is only in the target");
+                    target.deployment, Objects.requireNonNull(actual), "it is only in the target");
         } else if (actual == null) {
-            reportUnlessDue(job.source(), expected, "it is missing in the target");
+            reportUnlessDue(source, expected, "it is missing in the target");
         } else if (!Arrays.equals(expected.value(), actual.value())) {
             report(Kind.DIFFERS, expected.key(), "the content differs");
-        } else if (!job.clocks().matches(bucket, expected.deadline(), actual.deadline(), true)) {
+        } else if (!target.clocks.matches(bucket, expected.deadline(), actual.deadline(), true)) {
             report(Kind.DIFFERS, expected.key(), "the deadline differs");
         } else {
             return true;
@@ -126,15 +131,15 @@ final class BucketCopier {
     }
 
     private void report(Kind kind, byte[] key, String reason) {
-        job.report().add(kind, Subject.entry(bucket, key), reason);
+        target.report.add(kind, Subject.entry(bucket, key), reason);
     }
 
     private Paged<Entry> entries(Deployment side) {
         return new Paged<>(
                 new Pager(),
-                job.progress(),
+                target.progress,
                 (after, count, pager) ->
-                        job.progress().retry(() -> read(side, after, count, pager)));
+                        target.progress.retry(() -> read(side, after, count, pager)));
     }
 
     private List<Entry> read(Deployment side, @Nullable Entry after, int count, Pager pager) {

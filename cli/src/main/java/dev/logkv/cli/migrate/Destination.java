@@ -1,7 +1,6 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.migrate.Report.Kind;
-import dev.logkv.cli.migrate.ValueType.Page;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -16,6 +15,7 @@ final class Destination {
     final Progress progress;
     final Report report;
     final boolean hasFieldDeadlines;
+    final boolean hasHyperLogLog;
     final KeyReader reader;
     final long requestBytesMax;
 
@@ -26,9 +26,11 @@ final class Destination {
         this.clocks = clocks;
         this.progress = progress;
         this.report = report;
-        hasFieldDeadlines = FieldDeadlines.areSupported(deployment);
+        var inventory = new Inventory(deployment);
+        hasFieldDeadlines = inventory.hasFieldDeadlines();
+        hasHyperLogLog = inventory.knows(Request.of("PFCOUNT", new byte[0]));
         reader = new KeyReader(deployment, hasFieldDeadlines);
-        requestBytesMax = new Inventory(deployment).argumentBytesMax();
+        requestBytesMax = inventory.argumentBytesMax();
     }
 
     /** Selects a database. If the target lacks it, reports that and returns false. */
@@ -46,28 +48,6 @@ final class Destination {
     /** Returns the time of the node that has a key. */
     long now(byte[] key) {
         return deployment.call(Request.near(key, "TIME")).millis();
-    }
-
-    /** Adds a page to a key of the selected database. */
-    void write(int database, byte[] key, ValueType type, Page page, Writes writes) {
-        type.write(key, page).forEach(writes::add);
-        if (hasFieldDeadlines) {
-            FieldDeadlines.write(key, page, clocks, writes);
-        } else if (page.hasDeadlines()) {
-            report.add(Kind.DEGRADED, Subject.key(database, key), FieldDeadlines.LOSS);
-        }
-        progress.advance(0);
-    }
-
-    /** Reports a key of the selected database, and removes the part of it that was written. */
-    void giveUp(int database, byte[] key, Refusal refusal) {
-        report.add(Kind.NOT_COPIED, Subject.key(database, key), refusal.reason());
-        progress.repeat(
-                () -> {
-                    Writes writes = writes((_, _) -> {});
-                    writes.add(Request.of("DEL", key));
-                    writes.flush();
-                });
     }
 
     private boolean has(int database) {

@@ -10,12 +10,6 @@ final class FieldDeadlines {
 
     private FieldDeadlines() {}
 
-    static boolean areSupported(Deployment side) {
-        Refusal refusal =
-                side.call(Request.of("HPEXPIRETIME", new byte[0], "FIELDS", 1, "")).refusal();
-        return refusal == null || !refusal.isUnknownCommand();
-    }
-
     /** Returns the command that reads them. The page must not be empty. */
     static Request ask(byte[] key, Page page) {
         Request request = Request.of("HPEXPIRETIME", key, "FIELDS", page.items().size() / 2);

@@ -65,7 +65,7 @@ final class Follower {
             try (var link = new ReplicaLink(login, migration.timeout, progress);
                     var probe =
                             progress.retry(
-                                    () -> new SourceProbe(login, migration.timeout, source, link));
+                                    () -> new SourceProbe(login, migration.timeout, source, link, progress));
                     var changed = new ChangedKeys(CHANGED_KEYS_BYTES)) {
                 follow(link, probe, changed);
                 return;

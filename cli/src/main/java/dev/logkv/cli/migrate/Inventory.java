@@ -48,6 +48,16 @@ final class Inventory {
                 .allMatch(actual -> Arrays.compare(actual, version) >= 0);
     }
 
+    boolean hasFieldDeadlines() {
+        return knows(Request.of("HPEXPIRETIME", new byte[0], "FIELDS", 1, ""));
+    }
+
+    /** Runs a harmless command, and returns whether the server has it. */
+    boolean knows(Request request) {
+        Refusal refusal = deployment.call(request).refusal();
+        return refusal == null || !refusal.isUnknownCommand();
+    }
+
     /** Returns ids of which it shares one with itself at another address, and with its replicas. */
     Set<String> identities() {
         Set<String> ids = new HashSet<>(deployment.topology().members().values());
@@ -156,9 +166,14 @@ final class Inventory {
         return sum(database, "subexpiry") + sum(database, "keys_with_volatile_items");
     }
 
+    /** Returns an upper bound for the number of keys that expiry can remove. */
+    long mortalCount(int database) {
+        return expiringCount(database) + expiringHashCount(database);
+    }
+
     boolean mayHaveExpiringFields(int database) {
         return values("keyspace", "db" + database).isEmpty()
-                ? FieldDeadlines.areSupported(deployment)
+                ? hasFieldDeadlines()
                 : expiringHashCount(database) > 0;
     }
 

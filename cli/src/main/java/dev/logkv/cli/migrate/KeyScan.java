@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
-import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Visits all keys of the selected database in batches. A key may be visited more than once. */
 final class KeyScan {
@@ -109,32 +106,4 @@ final class KeyScan {
         return sum;
     }
 
-    /**
-     * Reads keys in as many parts as their values' sizes require.
-     *
-     * @param read gets no pager for a key whose first page is too large
-     * @return the sum of the visitor's results
-     */
-    <T> long inParts(
-            List<KeyReader.TypedKey> keys,
-            Pager pager,
-            BiFunction<List<KeyReader.TypedKey>, @Nullable Pager, List<T>> read,
-            ToLongFunction<List<T>> visitor) {
-        long sum = 0;
-        for (int done = 0; done < keys.size(); ) {
-            List<KeyReader.TypedKey> rest = keys.subList(done, keys.size());
-            IntFunction<List<T>> first =
-                    count -> read.apply(rest.subList(0, Math.min(count, rest.size())), pager);
-            List<T> part;
-            try {
-                part = progress.retry(() -> pager.next(first));
-            } catch (Refusal _) {
-                part = progress.retry(() -> read.apply(rest.subList(0, 1), null));
-            }
-            sum += visitor.applyAsLong(part);
-            done += part.size();
-            progress.advance(part.size());
-        }
-        return sum;
-    }
 }

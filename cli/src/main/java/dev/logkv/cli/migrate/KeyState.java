@@ -2,47 +2,104 @@ package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.migrate.ValueType.Page;
 import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.rdb.RdbStream;
 import dev.logkv.server.rdb.RdbValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key held in the source at one point in time, from a snapshot or from {@code DUMP}.
+ * What a key holds in the source: in a snapshot, in the payload of {@code DUMP}, or in the server.
  *
- * @param deadline on the source's clock, or {@link Clocks#NEVER}
- * @param value null if the key was absent
+ * @param deadline on the source's clock, as {@code PEXPIRETIME} gives it
+ * @param value null if the key is absent
+ * @param server where it was scanned, and may expire while it is read; null if it is in RDB form
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity
-record KeyState(byte[] name, long deadline, @Nullable RdbValue value) {
+record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable KeyReader server) {
     private static final int PAGE_BYTES = RdbElements.PART_BYTES;
 
     /** What an element counts in a page, besides its content. */
     private static final int ELEMENT_OVERHEAD_BYTES = 64;
 
-    static ValueType type(RdbElements elements) {
-        return switch (elements.shape()) {
-            case STRING -> ValueType.STRING;
-            case LIST -> ValueType.LIST;
-            case SET -> ValueType.SET;
-            case ZSET -> ValueType.ZSET;
-            case HASH -> ValueType.HASH;
-        };
+    /** A value that can be read more than once. Reading it may throw a {@link Refusal}. */
+    sealed interface Value permits Elements, StreamView, Unreadable {}
+
+    /**
+     * A string or a flat collection.
+     *
+     * @param mayExpire whether it is a hash whose fields may have deadlines
+     * @param length the bytes of a string, or the number of elements
+     * @param pages passes each page to its argument
+     */
+    record Elements(
+            ValueType type,
+            boolean isOnePage,
+            boolean mayExpire,
+            LongSupplier length,
+            Consumer<Consumer<Page>> pages)
+            implements Value {}
+
+    /** A value that no target can get. */
+    record Unreadable(Refusal refusal) implements Value {
+        static Unreadable ofType(String type) {
+            return new Unreadable(new Refusal("the type " + type + " is not supported"));
+        }
     }
 
-    static boolean isOnePage(RdbElements elements) {
-        long overhead =
-                type(elements) == ValueType.STRING ? 0 : elements.size() * ELEMENT_OVERHEAD_BYTES;
-        return elements.bytes() + overhead <= PAGE_BYTES;
+    /** Returns a key in RDB form. */
+    static KeyState saved(byte[] name, long deadline, @Nullable RdbValue saved, Progress progress) {
+        Value value =
+                switch (saved) {
+                    case null -> null;
+                    case RdbElements elements -> elements.isVoid() ? null : elements(elements);
+                    case RdbStream stream -> new SavedStream(stream, progress);
+                    case RdbValue.Foreign(String type) -> Unreadable.ofType(type);
+                };
+        return new KeyState(name, deadline, value, null);
     }
 
-    /** Visits a value in pages, whose cursors are indexes. */
-    static void forEachPage(RdbElements elements, Consumer<Page> visitor) {
-        var pages = new Pages(type(elements), visitor);
-        elements.forEach(pages::add);
-        pages.emit();
+    boolean isOnePage() {
+        return value instanceof Elements elements && elements.isOnePage();
+    }
+
+    /** Returns whether it has expired in the server, so that only a part may have been read. */
+    boolean hasExpired() {
+        return server != null
+                && deadline >= 0
+                && !isOnePage()
+                && server.deadline(name) == Clocks.ABSENT;
+    }
+
+    /** Returns how much earlier than in the target it may expire in the source. */
+    long marginMillis() {
+        return server == null ? 0 : Clocks.TOLERANCE_MILLIS;
+    }
+
+    /** The cursors of the pages are indexes. */
+    private static Elements elements(RdbElements saved) {
+        ValueType type =
+                switch (saved.shape()) {
+                    case STRING -> ValueType.STRING;
+                    case LIST -> ValueType.LIST;
+                    case SET -> ValueType.SET;
+                    case ZSET -> ValueType.ZSET;
+                    case HASH -> ValueType.HASH;
+                };
+        long overhead = type == ValueType.STRING ? 0 : saved.size() * ELEMENT_OVERHEAD_BYTES;
+        return new Elements(
+                type,
+                saved.bytes() + overhead <= PAGE_BYTES,
+                saved.hasDeadlines(),
+                saved::size,
+                visitor -> {
+                    var pages = new Pages(type, visitor);
+                    saved.forEach(pages::add);
+                    pages.emit();
+                });
     }
 
     private static final class Pages {

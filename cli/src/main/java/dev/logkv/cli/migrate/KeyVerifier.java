@@ -1,221 +1,251 @@
 package dev.logkv.cli.migrate;
 
-import dev.logkv.cli.console.Humanize;
-import dev.logkv.cli.migrate.KeyReader.Head;
-import dev.logkv.cli.migrate.KeyReader.TypedKey;
+import dev.logkv.cli.migrate.KeyState.Elements;
+import dev.logkv.cli.migrate.KeyState.Unreadable;
 import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.cli.migrate.ValueType.Page;
+import dev.logkv.server.client.Endpoint;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares one database of the source and the target. */
+/** Compares keys of the target's selected database with their {@link KeyState}, in pipelines. */
 final class KeyVerifier {
+    private static final String MISSING = "it is missing in the target";
 
-    private record Pair(Head source, Head target) {}
-
-    private final Job job;
-    private final int database;
-    private final KeyReader source;
-    private final KeyReader target;
-    private final boolean comparesFieldDeadlines;
-
-    KeyVerifier(Job job, int database) {
-        this.job = job;
-        this.database = database;
-        comparesFieldDeadlines =
-                job.destination().hasFieldDeadlines
-                        && new Inventory(job.source()).mayHaveExpiringFields(database);
-        source = new KeyReader(job.source(), comparesFieldDeadlines);
-        target = new KeyReader(job.target(), comparesFieldDeadlines);
+    /** A comparison, which yields the difference or null from the replies to its requests. */
+    private interface Test {
+        @Nullable String apply(List<Reply> replies);
     }
 
-    /** Reports the differences, and returns the number of equal keys. */
-    long run() {
-        var scan = new KeyScan(job.source(), job.progress());
-        var pager = new Pager();
-        long equal =
-                scan.run(
-                        names -> {
-                            List<TypedKey> keys = job.progress().retry(() -> source.types(names));
-                            return scan.inParts(keys, pager, this::read, this::compare);
-                        });
-        compareCounts();
-        return equal;
+    private record Check(KeyState key, int requestCount, Test test) {}
+
+    private final Destination target;
+    private final Map<KeyState, String> differences = new LinkedHashMap<>();
+
+    /** The deadlines in the target. */
+    private final Map<KeyState, Long> deadlines = new HashMap<>();
+
+    private final List<Request> requests = new ArrayList<>();
+    private final List<Check> checks = new ArrayList<>();
+
+    /** The size of the requests and of their expected replies. */
+    private long bytes;
+
+    private KeyVerifier(Destination target) {
+        this.target = target;
     }
 
-    private List<Pair> read(List<TypedKey> keys, @Nullable Pager pager) {
-        List<Head> expected = source.heads(keys, pager);
-        List<Head> actual = target.heads(keys, pager);
-        return IntStream.range(0, keys.size())
-                .mapToObj(i -> new Pair(expected.get(i), actual.get(i)))
-                .toList();
+    /** Reports the keys that differ, and returns the others. */
+    static List<KeyState> verify(Destination target, int database, List<KeyState> keys) {
+        Map<KeyState, String> differences = differences(target, keys);
+        differences.forEach(
+                (key, how) ->
+                        target.report.add(Kind.DIFFERS, Subject.key(database, key.name()), how));
+        return keys.stream().filter(key -> !differences.containsKey(key)).toList();
     }
 
-    private long compare(List<Pair> pairs) {
-        return pairs.stream().filter(pair -> job.progress().retry(() -> isEqual(pair))).count();
+    /** Returns the keys that differ, and how. */
+    static Map<KeyState, String> differences(Destination target, List<KeyState> keys) {
+        return target.progress.retry(() -> new KeyVerifier(target).run(keys));
     }
 
-    private boolean isEqual(Pair pair) {
-        byte[] name = pair.source().key().name();
-        Reply deadline = pair.source().deadline();
-        String difference;
-        try {
-            if (deadline.number() == Clocks.ABSENT) {
-                return false;
+    private Map<KeyState, String> run(List<KeyState> keys) {
+        for (KeyState key : keys) {
+            add(
+                    key,
+                    target.reader.askDeadline(key.name()),
+                    replies -> compareDeadline(key, replies));
+            try {
+                switch (key.value()) {
+                    case null -> {}
+                    case Elements elements -> compareElements(key, elements);
+                    case StreamView stream -> compareAlone(key, _ -> compareStream(key, stream));
+                    case Unreadable(Refusal refusal) -> throw refusal;
+                }
+            } catch (Refusal e) {
+                differences.put(key, e.reason());
             }
-            difference = difference(pair.source(), pair.target());
-        } catch (Refusal e) {
-            difference = e.reason();
         }
-        if (difference != null
-                && (deadline.refusal() != null
-                        || !Clocks.isDue(job.source(), name, deadline.number()))) {
-            job.report().add(Kind.DIFFERS, Subject.key(database, name), difference);
-        }
-        return difference == null;
+        flush();
+        Map<Endpoint, Long> times = new HashMap<>();
+        differences.keySet().removeIf(key -> hasExpiredOnBothSides(key, times));
+        return differences;
     }
 
-    private @Nullable String difference(Head expected, Head actual) {
-        byte[] name = expected.key().name();
-        long deadline = actual.deadline().number();
-        boolean fieldsExpire =
-                comparesFieldDeadlines && expected.key().valueType() == ValueType.HASH;
-        if (deadline == Clocks.ABSENT) {
-            return fieldsExpire && fieldDifference(name) == null
+    private @Nullable String compareDeadline(KeyState key, List<Reply> replies) {
+        long actual = target.reader.readDeadline(replies.iterator()).number();
+        deadlines.put(key, actual);
+        if (key.value() == null) {
+            return actual == Clocks.ABSENT || hasOnlyDueFields(key)
                     ? null
-                    : "it is missing in the target";
+                    : "it is only in the target";
         }
-        boolean isExact = source.hasExactDeadlines() && target.hasExactDeadlines();
-        if (!job.clocks().matches(name, expected.deadline().number(), deadline, isExact)) {
-            return "the deadline differs";
+        if (actual == Clocks.ABSENT) {
+            // Whether all its fields have expired is for the comparison of the content to say.
+            return mayExpire(key) ? null : MISSING;
         }
-        ValueType type = expected.key().valueType();
-        if (type == null) {
-            return expected.key().type().text().equals(KeyReader.STREAM)
-                    ? new StreamReader(job.target(), name, job.progress())
-                            .difference(
-                                    new StreamReader(job.source(), name, job.progress()),
-                                    job.clocks())
-                    : "the type differs";
-        }
-        Page small = expected.value();
-        Page copy = actual.value();
-        boolean isEqual =
-                (small != null && copy != null)
-                        ? type.content(small).equals(type.content(copy))
-                        : (!fieldsExpire && hasEqualPages(type, name));
-        if (isEqual) {
-            return null;
-        }
-        return fieldsExpire ? fieldDifference(name) : Report.CONTENT_DIFFERS;
+        boolean isExact =
+                target.reader.hasExactDeadlines()
+                        && (key.server() == null || key.server().hasExactDeadlines());
+        return target.clocks.matches(key.name(), key.deadline(), actual, isExact)
+                ? null
+                : "the deadline differs";
     }
 
-    private @Nullable String fieldDifference(byte[] name) {
-        return HashVerifier.difference(
-                job.destination(),
-                name,
-                pages -> source.forEachPage(ValueType.HASH, name, pages),
-                Clocks.TOLERANCE_MILLIS);
+    private boolean hasOnlyDueFields(KeyState key) {
+        return target.hasFieldDeadlines
+                && target.deployment.call(Request.of("TYPE", key.name())).text().equals("hash")
+                && compareExpiringHash(key) == null;
     }
 
-    /**
-     * Looks up every element in the target, which unlike a digest tolerates a scan's duplicates.
-     */
-    private boolean hasEqualPages(ValueType type, byte[] name) {
-        Request length = type.length(name);
-        if (job.source().call(length).number() != job.target().call(length).number()) {
-            return false;
-        }
-        var pager = new Pager();
-        for (String cursor = ValueType.START; cursor != null; ) {
-            String from = cursor;
-            Optional<Page> equal = pager.next(count -> equalPage(type, name, from, count, pager));
-            if (equal.isEmpty()) {
-                return false;
-            }
-            job.progress().advance(0);
-            cursor = equal.get().next();
-        }
-        return true;
+    private @Nullable String compareStream(KeyState key, StreamView stream) {
+        return new StreamReader(target.deployment, key.name(), target.progress)
+                .difference(stream, target.clocks);
     }
 
-    /** Returns a page of the source if the target has it too. */
-    private Optional<Page> equalPage(
-            ValueType type, byte[] name, String cursor, int count, Pager pager) {
-        Page page = source.page(type, name, cursor, count, pager);
-        boolean isEqual =
-                type.isIndexed()
-                        ? type.content(page)
-                                .equals(type.content(target.page(type, name, cursor, count, pager)))
-                        : type.isFound(page, job.target().run(type.lookUp(name, page), pager));
-        return isEqual ? Optional.of(page) : Optional.empty();
-    }
-
-    /** The sizes of both sides, and how many of their keys have deadlines. */
-    private record Counts(long source, long target, long expiring) {}
-
-    /**
-     * Equal counts prove that the target has no other keys, but only if none can have expired.
-     * Otherwise the target is scanned too.
-     */
-    private void compareCounts() {
-        Counts counts = job.progress().retry(this::counts);
-        if (counts.source() == counts.target()
-                && counts.expiring() == 0
-                && !job.report().hasProblems()) {
+    private void compareElements(KeyState key, Elements elements) {
+        if (mayExpire(key) && !elements.isOnePage()) {
+            compareAlone(key, _ -> compareExpiringHash(key));
             return;
         }
-        new KeyScan(job.target(), job.progress())
-                .run(names -> job.progress().retry(() -> reportExtraKeys(names)));
-        long explained = counts.expiring() + job.report().problemCount();
-        if (Math.abs(counts.source() - counts.target()) > explained) {
-            job.report()
-                    .add(
-                            Kind.DIFFERS,
-                            Subject.database(database),
-                            "the source has %s keys, and the target %s"
-                                    .formatted(
-                                            Humanize.count(counts.source()),
-                                            Humanize.count(counts.target())));
+        long length = elements.length().getAsLong();
+        expect(
+                key,
+                List.of(elements.type().length(key.name())),
+                replies -> replies.getFirst().number() == length);
+        elements.pages()
+                .accept(
+                        page -> {
+                            if (!differences.containsKey(key)) {
+                                comparePage(key, elements.type(), page);
+                            }
+                        });
+    }
+
+    /** Looks up every element, which unlike a digest tolerates the duplicates of a scan. */
+    private void comparePage(KeyState key, ValueType type, Page page) {
+        byte[] name = key.name();
+        page.items().forEach(item -> bytes += item.length + (long) Long.BYTES);
+        if (type.isIndexed()) {
+            expect(
+                    key,
+                    List.of(type.readRange(name, page)),
+                    replies ->
+                            Arrays.deepEquals(
+                                    page.items().toArray(),
+                                    type.items(replies.getFirst()).toArray()));
+        } else {
+            expect(key, type.lookUp(name, page), replies -> type.isFound(page, replies));
+        }
+        if (target.hasFieldDeadlines && !page.deadlines().isEmpty()) {
+            expect(
+                    key,
+                    List.of(FieldDeadlines.ask(name, page)),
+                    replies ->
+                            IntStream.range(0, page.deadlines().size())
+                                    .allMatch(
+                                            i ->
+                                                    target.clocks.matches(
+                                                            name,
+                                                            page.deadline(i),
+                                                            replies.getFirst().at(i).number(),
+                                                            true)));
         }
     }
 
-    private Counts counts() {
-        var from = new Inventory(job.source());
-        var to = new Inventory(job.target());
-        long expiring =
-                from.expiringCount(database)
-                        + to.expiringCount(database)
-                        + from.expiringHashCount(database)
-                        + to.expiringHashCount(database);
-        return new Counts(from.keyCount(), to.keyCount(), expiring);
+    /** Expects equal content. A hash that seems to differ may only have lost expired fields. */
+    private void expect(KeyState key, List<Request> reads, Predicate<List<Reply>> isEqual) {
+        add(
+                key,
+                reads,
+                replies -> {
+                    if (isEqual.test(replies)) {
+                        return null;
+                    }
+                    return mayExpire(key) ? compareExpiringHash(key) : Report.CONTENT_DIFFERS;
+                });
     }
 
-    private boolean hasOnlyDueFields(byte[] name) {
-        return comparesFieldDeadlines
-                && target.types(List.of(name)).getFirst().valueType() == ValueType.HASH
-                && fieldDifference(name) == null;
+    private boolean mayExpire(KeyState key) {
+        return target.hasFieldDeadlines && key.value() instanceof Elements hash && hash.mayExpire();
     }
 
-    private long reportExtraKeys(List<byte[]> names) {
-        List<TypedKey> missing =
-                source.types(names).stream()
-                        .filter(key -> key.type().refusal() == null)
-                        .filter(key -> key.type().text().equals(KeyReader.NONE))
-                        .toList();
-        for (Head head : target.heads(missing, null)) {
-            byte[] name = head.key().name();
-            long deadline = head.deadline().number();
-            if (deadline != Clocks.ABSENT
-                    && !Clocks.isDue(job.target(), name, deadline)
-                    && !hasOnlyDueFields(name)) {
-                job.report()
-                        .add(Kind.DIFFERS, Subject.key(database, name), "it is only in the target");
+    private @Nullable String compareExpiringHash(KeyState key) {
+        return HashVerifier.difference(
+                target,
+                key.name(),
+                key.value() instanceof Elements hash ? hash.pages() : _ -> {},
+                key.marginMillis());
+    }
+
+    /** Adds a comparison that sends its own requests. */
+    private void compareAlone(KeyState key, Test test) {
+        add(key, List.of(), test);
+    }
+
+    private void add(KeyState key, List<Request> reads, Test test) {
+        checks.add(new Check(key, reads.size(), test));
+        for (Request read : reads) {
+            if (read.bytes() > target.requestBytesMax) {
+                differences.putIfAbsent(key, MISSING);
+                checks.removeLast();
+                return;
             }
+            bytes += read.bytes();
         }
-        job.progress().advance(0);
-        return missing.size();
+        requests.addAll(reads);
+        if (bytes >= Deployment.DUPLEX_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        List<Reply> replies;
+        try {
+            replies = target.deployment.run(requests, null);
+        } catch (Refusal e) {
+            replies =
+                    Collections.nCopies(requests.size(), new Reply(e)); // far larger than expected
+        }
+        int from = 0;
+        for (Check check : checks) {
+            if (!differences.containsKey(check.key())) {
+                evaluate(check, replies.subList(from, from + check.requestCount()));
+            }
+            from += check.requestCount();
+        }
+        requests.clear();
+        checks.clear();
+        bytes = 0;
+        target.progress.advance(0);
+    }
+
+    private void evaluate(Check check, List<Reply> replies) {
+        try {
+            String difference = check.test().apply(replies);
+            if (difference != null) {
+                differences.put(check.key(), difference);
+            }
+        } catch (Refusal e) {
+            differences.put(check.key(), e.reason());
+        }
+    }
+
+    private boolean hasExpiredOnBothSides(KeyState key, Map<Endpoint, Long> times) {
+        long expected = target.clocks.translate(key.name(), key.deadline());
+        long actual = deadlines.getOrDefault(key, Clocks.NEVER);
+        return expected != Clocks.NEVER
+                && actual != Clocks.NEVER
+                && Math.max(expected, actual) - Destination.SLACK_MILLIS - key.marginMillis()
+                        <= times.computeIfAbsent(
+                                target.deployment.owner(key.name()), _ -> target.now(key.name()));
     }
 }

@@ -1,14 +1,13 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.cluster.Pace;
-import dev.logkv.cli.migrate.Report.Kind;
-import dev.logkv.server.rdb.RdbElements;
-import dev.logkv.server.rdb.RdbStream;
+import dev.logkv.cli.migrate.KeyState.Elements;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -108,28 +107,26 @@ final class Reconciler {
     }
 
     private void reconcile(int database, List<KeyState> keys) {
-        var writer = new StateWriter(target, database);
+        var writer = new KeyWriter(target, database);
         List<KeyState> differing = differing(keys);
         if (!differing.isEmpty()) {
             writer.adjust(differing);
             differing = differing(differing);
             recopiedCount += writer.write(differing);
         }
-        Map<KeyState, String> left = StateVerifier.differences(target, differing);
-        left.forEach(
-                (key, how) ->
-                        target.report.add(Kind.DIFFERS, Subject.key(database, key.name()), how));
+        Set<KeyState> left = new HashSet<>(differing);
+        KeyVerifier.verify(target, database, differing).forEach(left::remove);
         for (KeyState key : keys) {
             writer.reportLoss(key);
             Request length = lengthIfLarge(key);
-            if (length != null && !left.containsKey(key)) {
+            if (length != null && !left.contains(key)) {
                 changed.trust(new KeyName(database, key.name()), length);
             }
         }
     }
 
     private List<KeyState> differing(List<KeyState> keys) {
-        return List.copyOf(StateVerifier.differences(target, keys).keySet());
+        return List.copyOf(KeyVerifier.differences(target, keys).keySet());
     }
 
     private boolean hasOutline(KeyName name, long deadline, Reply length) {
@@ -144,16 +141,17 @@ final class Reconciler {
 
     /** Consumer groups and field deadlines can differ although every command has succeeded. */
     private static @Nullable Request lengthIfLarge(KeyState key) {
-        if (key.value() instanceof RdbStream stream
+        if (key.value() instanceof StreamView stream
                 && stream.groups().isEmpty()
-                && stream.counters().length() >= LARGE_COUNT) {
+                && Long.parseLong(stream.counters().getOrDefault(StreamView.LENGTH, "0"))
+                        >= LARGE_COUNT) {
             return Request.of("XLEN", key.name());
         }
-        return key.value() instanceof RdbElements elements
-                        && elements.size() >= LARGE_COUNT
-                        && !elements.hasDeadlines()
-                        && KeyState.type(elements) != ValueType.STRING
-                ? KeyState.type(elements).length(key.name())
+        return key.value() instanceof Elements elements
+                        && elements.length().getAsLong() >= LARGE_COUNT
+                        && !elements.mayExpire()
+                        && elements.type() != ValueType.STRING
+                ? elements.type().length(key.name())
                 : null;
     }
 }

@@ -83,6 +83,11 @@ final class SavedStream implements StreamView {
                                 entry.count()));
     }
 
+    @Override
+    public boolean hasProducers() {
+        return stream.hasProducers();
+    }
+
     private RdbGroup saved(Group group) {
         return Objects.requireNonNull(groups.get(group));
     }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.server.client.Endpoint;
@@ -46,7 +47,7 @@ final class ScanCopy {
                         () -> keyCount == 0 && Migration.filledCount(source, buckets) == 0,
                         replaced);
         announce(keyCount, buckets.size());
-        var job = new Job(source, migration.destination(source));
+        Destination copy = migration.destination(source);
         List<byte[]> libraries = libraries();
         if (!from.isLogKV()) {
             reportIndexes();
@@ -58,21 +59,21 @@ final class ScanCopy {
                     "any buckets that its user may not read; grant bucket%R~*");
         }
         migration.beginWriting(isOccupied, replaced);
-        new Libraries(job.destination(), migration.replaces).copy(libraries);
+        new Libraries(copy, migration.replaces).copy(libraries);
 
         progress.begin("copying", keyCount);
         report.copiedKeys =
-                eachDatabase(index -> progress.retry(() -> new KeyCopier(job, index)).run());
+                eachDatabase(index -> keys(index).forEach(new KeyWriter(copy, index)::write));
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
         report.copiedEntries =
-                eachBucket(this::sourceBuckets, bucket -> new BucketCopier(job, bucket).copy());
+                eachBucket(this::sourceBuckets, bucket -> new BucketCopier(source, copy, bucket).copy());
 
         progress.begin("verifying", keyCount);
         report.verifiedKeys =
-                eachDatabase(index -> progress.retry(() -> new KeyVerifier(job, index)).run());
+                eachDatabase(index -> verify(copy, index));
         progress.begin("verifying buckets", ProgressBar.UNKNOWN);
         report.verifiedEntries =
-                eachBucket(this::allBuckets, bucket -> new BucketCopier(job, bucket).verify());
+                eachBucket(this::allBuckets, bucket -> new BucketCopier(source, copy, bucket).verify());
         report.addWrites(progress.retry(writes::since));
         progress.retry(losses::since)
                 .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
@@ -120,6 +121,36 @@ final class ScanCopy {
                 .map(index -> "the search index " + Subject.quote(index.bytes()))
                 .distinct()
                 .forEach(index -> report.add(Kind.NOT_COPIED, Subject.SOURCE, index));
+    }
+
+    private ScannedKeys keys(int database) {
+        return progress.retry(() -> new ScannedKeys(source, database, progress));
+    }
+
+    /**
+     * Returns the number of equal keys. Equal counts prove that the target has no other keys, but
+     * only if none can have expired. Otherwise the target is scanned too.
+     */
+    private long verify(Destination copy, int database) {
+        ScannedKeys keys = keys(database);
+        ToLongFunction<List<KeyState>> verifier =
+                batch -> KeyVerifier.verify(copy, database, batch).size();
+        long equal = keys.forEach(verifier);
+        long expiring = progress.retry(() -> from.mortalCount(database) + to.mortalCount(database));
+        long expected = progress.retry(from::keyCount);
+        long actual = progress.retry(to::keyCount);
+        if (expected != actual || expiring > 0 || report.hasProblems()) {
+            new KeyScan(target, progress)
+                    .run(names -> verifier.applyAsLong(keys.absentAmong(names)));
+        }
+        if (Math.abs(expected - actual) > expiring + report.problemCount()) {
+            report.add(
+                    Kind.DIFFERS,
+                    Subject.database(database),
+                    "the source has %s keys, and the target %s"
+                            .formatted(Humanize.count(expected), Humanize.count(actual)));
+        }
+        return equal;
     }
 
     private long eachDatabase(IntToLongFunction work) {

@@ -10,9 +10,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,7 @@ final class Snapshot {
                         target,
                         now,
                         (database, keys) ->
-                                report.copiedKeys += new StateWriter(target, database).write(keys));
+                                report.copiedKeys += new KeyWriter(target, database).write(keys));
         if (expired > 0) {
             progress.warn(
                     "skipped "
@@ -83,14 +83,8 @@ final class Snapshot {
                 "verifying",
                 target,
                 now,
-                (database, keys) -> {
-                    Map<KeyState, String> differences = StateVerifier.differences(target, keys);
-                    differences.forEach(
-                            (key, how) ->
-                                    report.add(
-                                            Kind.DIFFERS, Subject.key(database, key.name()), how));
-                    report.verifiedKeys += keys.size() - differences.size();
-                });
+                (database, keys) ->
+                        report.verifiedKeys += KeyVerifier.verify(target, database, keys).size());
         target.deployment.select(0);
     }
 
@@ -141,13 +135,17 @@ final class Snapshot {
             long now,
             BiConsumer<Integer, List<KeyState>> visitor) {
         RdbFile file = open(phase, keyCount);
+        Predicate<KeyState> isLive =
+                key ->
+                        key.deadline() == Clocks.NEVER
+                                || target.clocks.translate(key.name(), key.deadline()) >= now;
         long expired = 0;
         for (RdbFile.Key key = nextKey(file); key != null; position = file.position()) {
             int database = key.database();
             List<KeyState> batch = new ArrayList<>();
             long nameBytes = 0;
             do {
-                batch.add(new KeyState(key.name(), key.deadline(), key.value()));
+                batch.add(KeyState.saved(key.name(), key.deadline(), key.value(), progress));
                 nameBytes += key.name().length;
                 key = nextKey(file);
             } while (key != null
@@ -155,18 +153,7 @@ final class Snapshot {
                     && batch.size() < BATCH_KEYS_MAX
                     && file.position() - position + nameBytes < BATCH_BYTES);
             List<KeyState> live =
-                    progress.retry(
-                            () ->
-                                    batch.stream()
-                                            .filter(
-                                                    state ->
-                                                            state.deadline() == Clocks.NEVER
-                                                                    || target.clocks.translate(
-                                                                                    state.name(),
-                                                                                    state
-                                                                                            .deadline())
-                                                                            >= now)
-                                            .toList());
+                    progress.retry(() -> batch.stream().filter(isLive).toList());
             expired += batch.size() - live.size();
             if (!live.isEmpty() && target.select(database)) {
                 visitor.accept(database, live);

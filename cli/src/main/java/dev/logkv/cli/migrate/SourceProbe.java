@@ -2,7 +2,6 @@ package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.rdb.Payloads;
-import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbValue;
 import java.lang.foreign.Arena;
@@ -38,9 +37,11 @@ final class SourceProbe implements AutoCloseable {
     private final Deployment source;
     private final KeyReader reader;
     private final ReplicaLink link;
+    private final Progress progress;
     private @Nullable Node node;
 
-    SourceProbe(Login login, Duration timeout, Deployment source, ReplicaLink link) {
+    SourceProbe(Login login, Duration timeout, Deployment source, ReplicaLink link, Progress progress) {
+        this.progress = progress;
         this.login = login;
         this.timeout = timeout;
         this.source = source;
@@ -100,9 +101,10 @@ final class SourceProbe implements AutoCloseable {
         for (KeyName key : keys) {
             long deadline = reader.readDeadline(replies).number();
             if (changed.trustedLength(key) == null) {
-                sample.keys().add(new KeyState(key.name(), deadline, decode(key, replies.next())));
+                RdbValue value = decode(key, replies.next());
+                sample.keys().add(KeyState.saved(key.name(), deadline, value, progress));
             } else {
-                sample.lengths().put(new KeyState(key.name(), deadline, null), replies.next());
+                sample.lengths().put(new KeyState(key.name(), deadline, null, null), replies.next());
             }
         }
         return sample;
@@ -127,8 +129,7 @@ final class SourceProbe implements AutoCloseable {
                         : MemorySegment.ofArray(dump.bytes());
         try {
             RdbException.require(Payloads.isIntact(payload), "its checksum is wrong");
-            RdbValue value = Payloads.value(payload, ElementLimit::check);
-            return value instanceof RdbElements elements && elements.isVoid() ? null : value;
+            return Payloads.value(payload, ElementLimit::check);
         } catch (RdbException e) {
             throw CommandFailure.unusable(
                     "cannot read the DUMP of "

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A stream that can be read more than once: one in a server, or one in RDB form. */
-interface StreamView {
+non-sealed interface StreamView extends KeyState.Value {
     // The names of the counters in XINFO STREAM.
     String LENGTH = "length";
     String LAST_ID = "last-generated-id";
@@ -44,4 +44,9 @@ interface StreamView {
     Set<ByteBuffer> consumers(Group group);
 
     Paged<Pending> pending(Group group, Pager pager);
+
+    /** Returns whether it is known to have the ids by which {@code XADD IDMP} finds duplicates. */
+    default boolean hasProducers() {
+        return false;
+    }
 }

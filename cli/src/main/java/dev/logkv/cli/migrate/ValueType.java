@@ -3,10 +3,8 @@ package dev.logkv.cli.migrate;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -119,9 +117,9 @@ enum ValueType {
         return this == STRING ? List.of(range.bytes()) : range.strings();
     }
 
-    /** Returns by how much some items advance an index. */
+    /** Returns what some items add to the length of a value. */
     int extent(List<byte[]> items) {
-        return this == STRING ? items.getFirst().length : items.size();
+        return this == STRING ? items.getFirst().length : items.size() / width;
     }
 
     private int span(int count) {
@@ -175,21 +173,6 @@ enum ValueType {
             }
         }
         return true;
-    }
-
-    /** Returns a page in a form that is equal for equal content. */
-    Object content(Page page) {
-        List<byte[]> items = page.items();
-        if (isIndexed()) {
-            return items.stream().map(ByteBuffer::wrap).toList();
-        }
-        Map<ByteBuffer, Object> members = new HashMap<>();
-        for (int i = 0; i < items.size(); i += width) {
-            members.put(
-                    ByteBuffer.wrap(items.get(i)),
-                    List.of(value(items.get(i + width - 1)), page.deadline(i / width)));
-        }
-        return members;
     }
 
     /** Servers print the same score in different ways, and adding 0 turns -0 into 0. */

@@ -1,0 +1,168 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.migrate.KeyState.Elements;
+import dev.logkv.cli.migrate.KeyState.Unreadable;
+import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.cli.migrate.ValueType.Page;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+/**
+ * Gives keys of the target's selected database their {@link KeyState}. The writes for a key begin
+ * by replacing or deleting it, and are only ever repeated from there. So neither a duplicate in a
+ * scan nor a retry adds an element twice.
+ */
+final class KeyWriter {
+
+    private static final byte[] HYPERLOGLOG_MAGIC = {'H', 'Y', 'L', 'L'};
+    private static final int HYPERLOGLOG_HEADER_BYTES = 16;
+
+    private final Destination target;
+    private final int database;
+
+    KeyWriter(Destination target, int database) {
+        this.target = target;
+        this.database = database;
+    }
+
+    /** Replaces keys, and returns how many. The others are deleted, and reported unless expired. */
+    long write(List<KeyState> keys) {
+        Map<byte[], Refusal> refused = target.progress.retry(() -> attempt(keys));
+        List<byte[]> partial = new ArrayList<>();
+        for (KeyState key : keys) {
+            Refusal refusal = refused.get(key.name());
+            if (target.progress.retry(key::hasExpired)) {
+                partial.add(key.name());
+            } else if (refusal != null) {
+                report(Kind.NOT_COPIED, key, refusal.reason());
+                partial.add(key.name());
+            }
+        }
+        sendUnchecked(writes -> partial.forEach(name -> writes.add(Request.of("DEL", name))));
+        return (long) keys.size() - partial.size();
+    }
+
+    /**
+     * Sets only what some versions replicate inexactly: deadlines, the positions of consumer
+     * groups, and consumers without entries. The caller compares the keys afterwards.
+     */
+    void adjust(List<KeyState> keys) {
+        sendUnchecked(
+                writes -> {
+                    for (KeyState key : keys) {
+                        if (key.value() instanceof StreamView stream) {
+                            copier(key, stream, writes).adjustGroups();
+                        }
+                        expire(key, writes);
+                    }
+                });
+    }
+
+    /** Reports the part of a key that no target takes, if it has one. */
+    void reportLoss(KeyState key) {
+        if (key.value() instanceof StreamView stream && stream.hasProducers()) {
+            report(
+                    Kind.DEGRADED,
+                    key,
+                    "the ids by which XADD IDMP detects duplicates are not copied");
+        }
+    }
+
+    private Map<byte[], Refusal> attempt(List<KeyState> keys) {
+        Map<byte[], Refusal> refused = new TreeMap<>(Arrays::compareUnsigned);
+        Writes writes = target.writes(refused::putIfAbsent);
+        for (KeyState key : keys) {
+            try {
+                replace(key, writes);
+            } catch (Refusal e) {
+                refused.putIfAbsent(key.name(), e);
+            }
+        }
+        writes.flush();
+        return refused;
+    }
+
+    /** The deadline is set last, because writes after the key's expiry would create it again. */
+    private void replace(KeyState key, Writes writes) {
+        if (key.value() instanceof Elements string
+                && string.type() == ValueType.STRING
+                && string.isOnePage()) {
+            Request set = Request.of("SET", key.name());
+            forEachPage(key, string, page -> set.add(page.items().toArray()));
+            writes.add(key.deadline() == Clocks.NEVER ? set : set.add("PXAT", deadline(key)));
+            return;
+        }
+        writes.add(Request.of("DEL", key.name()));
+        switch (key.value()) {
+            case null -> {}
+            case Elements elements ->
+                    forEachPage(key, elements, page -> append(key, elements.type(), page, writes));
+            case StreamView stream -> copier(key, stream, writes).run();
+            case Unreadable(Refusal refusal) -> throw refusal;
+        }
+        reportLoss(key);
+        expire(key, writes);
+    }
+
+    private void forEachPage(KeyState key, Elements elements, Consumer<Page> visitor) {
+        Consumer<Page> checked =
+                page -> {
+                    if (!target.hasHyperLogLog && isHyperLogLog(elements.type(), page)) {
+                        report(
+                                Kind.DEGRADED,
+                                key,
+                                "it is a HyperLogLog; its bytes are copied, but the target has no PFCOUNT");
+                    }
+                    visitor.accept(page);
+                };
+        elements.pages().accept(checked);
+    }
+
+    private static boolean isHyperLogLog(ValueType type, Page page) {
+        return type == ValueType.STRING
+                && page.cursor().equals(ValueType.START)
+                && type.extent(page.items()) >= HYPERLOGLOG_HEADER_BYTES
+                && Arrays.mismatch(page.items().getFirst(), HYPERLOGLOG_MAGIC)
+                        == HYPERLOGLOG_MAGIC.length;
+    }
+
+    private void append(KeyState key, ValueType type, Page page, Writes writes) {
+        type.write(key.name(), page).forEach(writes::add);
+        if (target.hasFieldDeadlines) {
+            FieldDeadlines.write(key.name(), page, target.clocks, writes);
+        } else if (page.hasDeadlines()) {
+            report(Kind.DEGRADED, key, FieldDeadlines.LOSS);
+        }
+        target.progress.advance(0);
+    }
+
+    private void expire(KeyState key, Writes writes) {
+        if (key.deadline() >= 0) {
+            writes.add(Request.of("PEXPIREAT", key.name(), deadline(key)));
+        }
+    }
+
+    private long deadline(KeyState key) {
+        return target.clocks.translate(key.name(), key.deadline());
+    }
+
+    private StreamCopier copier(KeyState key, StreamView stream, Writes writes) {
+        return new StreamCopier(stream, target.clocks, key.name(), writes);
+    }
+
+    private void sendUnchecked(Consumer<Writes> work) {
+        target.progress.repeat(
+                () -> {
+                    Writes writes = target.writes((_, _) -> {});
+                    work.accept(writes);
+                    writes.flush();
+                });
+    }
+
+    private void report(Kind kind, KeyState key, String reason) {
+        target.report.add(kind, Subject.key(database, key.name()), reason);
+    }
+}

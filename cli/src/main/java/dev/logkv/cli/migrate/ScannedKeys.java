@@ -1,0 +1,186 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.migrate.KeyState.Elements;
+import dev.logkv.cli.migrate.KeyState.Unreadable;
+import dev.logkv.cli.migrate.ValueType.Page;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+/**
+ * The keys of the source's selected database. Small values are read in pipelines, and the others
+ * only when their {@link KeyState} is used.
+ */
+final class ScannedKeys {
+
+    /** Values with fewer elements than this are small. */
+    private static final int HEAD_COUNT = 512;
+
+    /** A key with the reply to {@code TYPE}. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record TypedKey(byte[] name, Reply type) {
+        boolean is(String typeName) {
+            return type.refusal() == null && type.text().equals(typeName);
+        }
+
+        @Nullable ValueType valueType() {
+            return type.refusal() == null ? ValueType.named(type.text()) : null;
+        }
+    }
+
+    /** What a pipeline has read of a key: its whole value, unless that is null. */
+    private record Head(TypedKey key, @Nullable Page whole, Reply deadline) {}
+
+    private final Deployment source;
+    private final Progress progress;
+    private final KeyReader reader;
+    private final Pager pager = new Pager();
+
+    ScannedKeys(Deployment source, int database, Progress progress) {
+        this.source = source;
+        this.progress = progress;
+        reader = new KeyReader(source, new Inventory(source).mayHaveExpiringFields(database));
+    }
+
+    /**
+     * Visits small keys in batches, and large ones singly, so that a retry repeats little.
+     *
+     * @return the sum of the visitor's results
+     */
+    long forEach(ToLongFunction<List<KeyState>> visitor) {
+        return new KeyScan(source, progress).run(names -> visit(types(names), visitor));
+    }
+
+    /** Returns those of some keys that the source lacks. */
+    List<KeyState> absentAmong(List<byte[]> names) {
+        return types(names).stream()
+                .filter(key -> key.is("none"))
+                .map(key -> new KeyState(key.name(), Clocks.ABSENT, null, reader))
+                .toList();
+    }
+
+    private List<TypedKey> types(List<byte[]> names) {
+        List<Request> requests = names.stream().map(name -> Request.of("TYPE", name)).toList();
+        List<Reply> types = progress.retry(() -> source.run(requests, null));
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> new TypedKey(names.get(i), types.get(i)))
+                .toList();
+    }
+
+    private long visit(List<TypedKey> keys, ToLongFunction<List<KeyState>> visitor) {
+        long sum = 0;
+        for (int done = 0; done < keys.size(); ) {
+            List<TypedKey> rest = keys.subList(done, keys.size());
+            List<Head> heads = progress.retry(() -> firstHeads(rest));
+            List<KeyState> small = new ArrayList<>();
+            for (Head head : heads) {
+                KeyState key = state(head);
+                if (key.isOnePage()) {
+                    small.add(key);
+                } else if (key.value() != null) {
+                    sum += visitor.applyAsLong(List.of(key));
+                }
+            }
+            sum += visitor.applyAsLong(small);
+            done += heads.size();
+            progress.advance(heads.size());
+        }
+        return sum;
+    }
+
+    /** Reads as many keys as their sizes allow. */
+    private List<Head> firstHeads(List<TypedKey> keys) {
+        try {
+            return pager.next(count -> heads(keys.subList(0, Math.min(count, keys.size())), true));
+        } catch (Refusal _) {
+            return heads(keys.subList(0, 1), false); // its first page is too large
+        }
+    }
+
+    /** The deadline comes last, so that it reveals a key that expired before its value was read. */
+    private List<Head> heads(List<TypedKey> keys, boolean withValues) {
+        List<Request> requests = new ArrayList<>();
+        for (TypedKey key : keys) {
+            ValueType type = key.valueType();
+            if (type != null && withValues) {
+                requests.add(type.read(key.name(), ValueType.START, HEAD_COUNT));
+            }
+            requests.addAll(reader.askDeadline(key.name()));
+        }
+        Iterator<Reply> replies = source.run(requests, withValues ? pager : null).iterator();
+        List<Head> heads = new ArrayList<>();
+        for (TypedKey key : keys) {
+            ValueType type = key.valueType();
+            Page whole = type != null && withValues ? whole(type, replies.next()) : null;
+            heads.add(new Head(key, whole, reader.readDeadline(replies)));
+        }
+        addFieldDeadlines(heads);
+        return heads;
+    }
+
+    /** An error is left to the reader of large values, which can ask for smaller pages. */
+    private static @Nullable Page whole(ValueType type, Reply reply) {
+        Page page = reply.refusal() == null ? type.page(reply, ValueType.START, HEAD_COUNT) : null;
+        return page != null && page.next() == null ? page : null;
+    }
+
+    private void addFieldDeadlines(List<Head> heads) {
+        Map<Integer, Page> hashes = new TreeMap<>();
+        List<Request> requests = new ArrayList<>();
+        for (int i = 0; i < heads.size(); i++) {
+            TypedKey key = heads.get(i).key();
+            Page page = heads.get(i).whole();
+            if (page != null
+                    && !page.items().isEmpty()
+                    && reader.readsFieldDeadlines(key.valueType())) {
+                hashes.put(i, page);
+                requests.add(FieldDeadlines.ask(key.name(), page));
+            }
+        }
+        Iterator<Reply> replies = source.run(requests, null).iterator();
+        hashes.forEach(
+                (i, page) -> {
+                    Reply reply = replies.next();
+                    Page whole = reply.refusal() == null ? FieldDeadlines.with(page, reply) : null;
+                    heads.set(i, new Head(heads.get(i).key(), whole, heads.get(i).deadline()));
+                });
+    }
+
+    private KeyState state(Head head) {
+        byte[] name = head.key().name();
+        try {
+            long deadline = head.deadline().number();
+            return new KeyState(
+                    name, deadline, deadline == Clocks.ABSENT ? null : value(head), reader);
+        } catch (Refusal e) {
+            return new KeyState(name, Clocks.NEVER, new Unreadable(e), reader);
+        }
+    }
+
+    private KeyState.Value value(Head head) {
+        byte[] name = head.key().name();
+        ValueType type = head.key().valueType();
+        if (type == null) {
+            return head.key().is("stream")
+                    ? new StreamReader(source, name, progress)
+                    : Unreadable.ofType(head.key().type().text());
+        }
+        Page whole = head.whole();
+        boolean mayExpire = reader.readsFieldDeadlines(type);
+        if (whole != null) {
+            long length = type.extent(whole.items());
+            return new Elements(
+                    type, true, mayExpire, () -> length, visitor -> visitor.accept(whole));
+        }
+        return new Elements(
+                type,
+                false,
+                mayExpire,
+                () -> source.call(type.length(name)).number(),
+                visitor -> reader.forEachPage(type, name, visitor));
+    }
+}
