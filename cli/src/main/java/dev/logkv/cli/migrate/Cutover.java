@@ -5,6 +5,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.Report.Kind;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,6 +50,10 @@ final class Cutover {
                     "the cutover needs CLIENT PAUSE WRITE, but "
                             + refusal.reason()
                             + "; with --no-pause, you stop the writers instead");
+        }
+        if (pause != null && !target.databases.isAll()) {
+            target.progress.warn(
+                    "the cutover will pause writes to all databases of the source; if others are in use, stop the application's writers instead, and use --no-pause");
         }
     }
 
@@ -99,12 +104,22 @@ final class Cutover {
         return pause != null && pause.compareTo(timeout) < 0 ? pause : timeout;
     }
 
-    /** Expiry continues, so only the counts of commands reveal a client's deletions. */
+    /**
+     * Expiry continues, so only the counts of commands reveal a client's deletions. They cover all
+     * databases, so with a selection, they only decide whether its deletions may be a client's.
+     */
     private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
         SourceWrites writes = target.progress.retry(() -> new SourceWrites(source));
+        long before = replayer.changeCount(true);
         boolean wasIdle = verify(reconciler, replayer, false);
-        target.report.addWrites(target.progress.retry(writes::since));
-        return wasIdle;
+        Map<String, Long> calls = target.progress.retry(writes::since);
+        if (target.databases.isAll()) {
+            target.report.addWrites(calls);
+            return wasIdle;
+        }
+        return wasIdle
+                && (replayer.changeCount(true) == before
+                        || Collections.disjoint(calls.keySet(), SourceWrites.EXPIRY_COMMANDS));
     }
 
     private boolean verifyPaused(Reconciler reconciler, Replayer replayer, Duration duration) {
@@ -154,16 +169,16 @@ final class Cutover {
         var from = new Inventory(source);
         var to = new Inventory(target.deployment);
         Topology topology = target.deployment.refresh();
-        Set<Integer> databases = from.databases();
-        databases.addAll(to.databases());
+        Set<Integer> databases = target.databases.of(from, to);
         for (int database :
                 from.isListComplete() && to.isListComplete() ? databases : Set.<Integer>of()) {
-            long uncertain = from.expiringHashCount(database) + to.expiringHashCount(database);
+            int copy = target.databases.inTarget(database);
+            long uncertain = from.expiringHashCount(database) + to.expiringHashCount(copy);
             long expected = from.lastingCount(database);
             long actual =
                     topology.masters().size() > 1 && to.isLogKV()
                             ? nearestPossibleCount(to, database, expected)
-                            : to.lastingCount(database);
+                            : to.lastingCount(copy);
             if (Math.abs(expected - actual) > uncertain) {
                 differences.put(
                         database,
@@ -184,7 +199,7 @@ final class Cutover {
      * so the number of keys without a deadline is known within bounds.
      */
     private long nearestPossibleCount(Inventory to, int database, long expected) {
-        long expiringMax = to.expiringCount(database);
+        long expiringMax = to.expiringCount(target.databases.inTarget(database));
         long all = target.select(database) ? to.keyCount() : 0;
         return Math.clamp(expected, all - expiringMax, all);
     }

@@ -142,6 +142,12 @@ final class Deployment implements AutoCloseable {
         return topology().masters().stream().map(master -> call(master, words)).toList();
     }
 
+    /** Runs {@code FLUSHALL} or {@code FLUSHDB} on the current masters. */
+    void flush(String command) {
+        refresh();
+        callMasters(command).forEach(Reply::check);
+    }
+
     Reply call(Request request) {
         return call(request, null);
     }

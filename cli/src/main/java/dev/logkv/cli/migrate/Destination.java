@@ -11,6 +11,7 @@ final class Destination {
     static final long SLACK_MILLIS = 100;
 
     final Deployment deployment;
+    final Databases databases;
     final Clocks clocks;
     final Progress progress;
     final Report report;
@@ -19,9 +20,10 @@ final class Destination {
     final KeyReader reader;
     final long requestBytesMax;
 
-    private final Map<Integer, Boolean> databases = new HashMap<>();
+    private final Map<Integer, Boolean> existing = new HashMap<>();
 
-    Destination(Deployment deployment, Clocks clocks, Progress progress, Report report) {
+    Destination(Deployment deployment, Databases databases, Clocks clocks, Progress progress, Report report) {
+        this.databases = databases;
         this.deployment = deployment;
         this.clocks = clocks;
         this.progress = progress;
@@ -33,11 +35,11 @@ final class Destination {
         requestBytesMax = inventory.argumentBytesMax();
     }
 
-    /** Selects a database. If the target lacks it, reports that and returns false. */
+    /** Selects where a database goes. If the target lacks that, reports it and returns false. */
     boolean select(int database) {
         boolean exists =
-                databases.computeIfAbsent(database, _ -> progress.retry(() -> has(database)));
-        deployment.select(exists ? database : 0);
+                existing.computeIfAbsent(database, _ -> progress.retry(() -> has(database)));
+        deployment.select(exists ? databases.inTarget(database) : 0);
         return exists;
     }
 
@@ -51,7 +53,7 @@ final class Destination {
     }
 
     private boolean has(int database) {
-        deployment.select(database);
+        deployment.select(databases.inTarget(database));
         try {
             new Inventory(deployment).keyCount();
             return true;

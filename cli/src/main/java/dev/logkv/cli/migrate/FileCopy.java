@@ -26,18 +26,20 @@ final class FileCopy {
             MemorySegment content =
                     channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             migration.checkTarget();
-            copy(migration, new Snapshot(content, path.toString(), migration.progress));
+            copy(migration, new Snapshot(content, path.toString(), migration.databases, migration.progress));
         }
     }
 
     private static void copy(Migration migration, Snapshot snapshot) {
+        migration.databases.checkOmitted(snapshot.filledDatabases(), migration.progress);
         boolean isOccupied = migration.checkContent(() -> snapshot.keyCount() == 0, List.of());
         Destination target = migration.destination(null);
         migration.progress.say("copying " + Report.count(snapshot.keyCount(), "key", "keys"));
         migration.beginWriting(isOccupied, List.of());
         snapshot.copyTo(target, new Libraries(target, migration.replaces));
+        var to = new Inventory(target.deployment);
         long extra =
-                migration.progress.retry(new Inventory(target.deployment)::allKeyCount)
+                migration.progress.retry(() -> migration.databases.targetKeyCount(to))
                         - migration.report.copiedKeys;
         if (extra > 0) {
             migration.report.add(

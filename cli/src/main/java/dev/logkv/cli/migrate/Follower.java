@@ -54,7 +54,7 @@ final class Follower {
         source = migration.openSource(login);
         checkSource(source);
         isOccupied =
-                migration.checkContent(() -> new Inventory(source).allKeyCount() == 0, List.of());
+                migration.checkContent(() -> migration.databases.sourceKeyCount(new Inventory(source)) == 0, List.of());
         target = migration.destination(source);
         libraries = new Libraries(target, migration.replaces);
         cutover = new Cutover(source, target, pause, migration.timeout);
@@ -143,7 +143,7 @@ final class Follower {
         try (FileChannel file = Spool.temporaryFile();
                 Arena arena = Arena.ofConfined()) {
             progress.repeat(() -> link.start(file));
-            var snapshot = new Snapshot(Spool.map(file, arena), "the source's snapshot", progress);
+            var snapshot = new Snapshot(Spool.map(file, arena), "the source's snapshot", migration.databases, progress);
             request.checkPossible();
             progress.say(
                     "copying a snapshot of " + Report.count(snapshot.keyCount(), "key", "keys"));

@@ -2,6 +2,7 @@ package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandFailure;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -133,10 +134,10 @@ final class Inventory {
         return indexes;
     }
 
-    /** Returns the number of keys in all databases. */
-    long allKeyCount() {
+    /** Returns the number of keys in some databases. Selects database 0. */
+    long keyCount(Collection<Integer> indexes) {
         long count = 0;
-        for (int index : databases()) {
+        for (int index : indexes) {
             deployment.select(index);
             count += keyCount();
         }

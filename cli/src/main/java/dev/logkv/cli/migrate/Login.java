@@ -24,7 +24,7 @@ final class Login {
     private static final Pattern URL =
             Pattern.compile(
                     "(?i)redis(?<tls>s)?://(?:(?<user>.*)@)?(?:\\[(?<ip>[\\p{XDigit}:.]+)]"
-                            + "|(?<host>[\\w.-]+))(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d*))?");
+                            + "|(?<host>[\\w.-]+))(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
 
     /** The files that the options name. */
     record Secrets(
@@ -37,6 +37,7 @@ final class Login {
     final String side;
 
     final Endpoint endpoint;
+    final @Nullable Integer database;
     final @Nullable String user;
     final @Nullable String password;
     final @Nullable ClientTls tls;
@@ -48,6 +49,7 @@ final class Login {
                 new Endpoint(
                         Objects.requireNonNullElse(url.group("ip"), url.group("host")),
                         port == null ? DEFAULT_PORT : Integer.parseInt(port));
+        database = url.group("database") == null ? null : Integer.valueOf(url.group("database"));
         user = user(url.group("user"));
         password = PasswordSource.read(files.password(), variable(), streams);
         tls = tls(url.group("tls") != null, files);
@@ -60,14 +62,8 @@ final class Login {
             throw CommandFailure.usage(
                     "the "
                             + side
-                            + " is not a URL of the form redis[s]://[USER@]HOST[:PORT]"
+                            + " is not a URL of the form redis[s]://[USER@]HOST[:PORT][/DATABASE]"
                             + (side.equals("source") ? ", nor a file" : ""));
-        }
-        String database = parts.group("database");
-        if (database != null && !database.isEmpty()) {
-            throw CommandFailure.usage(
-                    "all databases are copied; remove /%s from the %s's URL"
-                            .formatted(database, side));
         }
         return new Login(side, parts, files, streams);
     }

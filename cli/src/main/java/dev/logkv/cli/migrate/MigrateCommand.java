@@ -11,6 +11,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
         sortOptions = false,
         description = {
             "Each side may be Redis, Valkey or LogKV, standalone or a cluster. Copies the keys of"
-                    + " all databases with their deadlines, functions, and LogKV's ordinary buckets. Then"
+                    + " all or selected databases with their deadlines, functions, and LogKV's ordinary buckets. Then"
                     + " reads both sides again and compares them.",
             "Without --follow, the source must be idle: stop its writers first. It is only read. The exit code is 1"
                     + " if anything was not copied or differs, or if the source was written to."
@@ -39,6 +41,7 @@ import picocli.CommandLine.ParentCommand;
             "",
             "Examples:",
             "  logkv migrate redis://127.0.0.1:6379 redis://127.0.0.1:6380",
+            "  logkv migrate redis://127.0.0.1:6379/2 redis://127.0.0.1:6380/0",
             "  logkv migrate dump.rdb redis://127.0.0.1:6380",
             "  logkv migrate --follow redis://127.0.0.1:6379 redis://127.0.0.1:6380",
             "  logkv migrate rediss://reader@old redis://new --source-password-file old.txt"
@@ -51,17 +54,27 @@ public final class MigrateCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "SOURCE",
             description =
-                    "redis://[USER@]HOST[:PORT], or rediss:// for TLS. For a cluster, any node. Or an RDB file.")
+                    "redis://[USER@]HOST[:PORT][/DATABASE], or rediss:// for TLS. For a cluster, any node. Or an RDB file.")
     private String source;
 
     @Parameters(index = "1", paramLabel = "TARGET", description = "A URL, as for SOURCE.")
     private String target;
 
     @Option(
+            names = "--databases",
+            paramLabel = "FROM[:TO]",
+            split = ",",
+            description =
+                    "Copy only these databases, to the same or another number. Default: the one"
+                            + " in the URLs, or else all.")
+    private List<String> selection = new ArrayList<>();
+
+    @Option(
             names = "--replace",
             description =
                     "First delete all keys of the target, and its buckets' entries if the source"
-                            + " is LogKV. Needed to repeat an interrupted run.")
+                            + " is LogKV; or only the keys of the selected databases. Needed to"
+                            + " repeat an interrupted run.")
     private boolean replace;
 
     @Option(
@@ -157,8 +170,9 @@ public final class MigrateCommand implements Callable<Integer> {
         checkOptions();
         Login from = isFile() ? null : Login.of("source", source, sourceFiles, streams);
         Login to = Login.of("target", target, targetFiles, streams);
+        var databases = new Databases(from == null ? null : from.database, to.database, selection);
         Report report;
-        try (var migration = new Migration(to, timeout, replace, streams, quiet.isSet());
+        try (var migration = new Migration(to, databases, timeout, replace, streams, quiet.isSet());
                 var interrupts = new InterruptReporter(streams, migration::state)) {
             report = migration.report;
             if (interrupts.run(() -> migration.run(() -> copy(migration, from))) != ExitCodes.OK) {

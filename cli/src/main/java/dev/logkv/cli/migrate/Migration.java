@@ -20,6 +20,7 @@ final class Migration implements AutoCloseable {
     }
 
     final Deployment target;
+    final Databases databases;
     final Progress progress;
     final Report report;
     final Duration timeout;
@@ -29,7 +30,8 @@ final class Migration implements AutoCloseable {
     private @Nullable Deployment openedSource;
     private volatile boolean hasWritten;
 
-    Migration(Login target, Duration timeout, boolean replaces, Streams streams, boolean isQuiet) {
+    Migration(Login target, Databases databases, Duration timeout, boolean replaces, Streams streams, boolean isQuiet) {
+        this.databases = databases;
         this.target = new Deployment(target, timeout, true);
         this.timeout = timeout;
         this.replaces = replaces;
@@ -80,6 +82,7 @@ final class Migration implements AutoCloseable {
                     "neither server has a run_id in INFO, so they might be the same one");
         }
         checkTarget();
+        databases.checkOmitted(new Inventory(source).databases(), progress);
         return source;
     }
 
@@ -95,7 +98,7 @@ final class Migration implements AutoCloseable {
 
     /** Returns whether the target has data, which may then be deleted. */
     boolean checkContent(BooleanSupplier isSourceEmpty, List<byte[]> replaced) {
-        long keys = to.allKeyCount();
+        long keys = databases.targetKeyCount(to);
         long filled = filledCount(target, replaced);
         if (keys + filled == 0) {
             return false;
@@ -130,7 +133,7 @@ final class Migration implements AutoCloseable {
                                     Humanize.clock(Math.round(Math.abs(shift) / 1e3)),
                                     shift > 0 ? "ahead of" : "behind"));
         }
-        return new Destination(target, clocks, progress, report);
+        return new Destination(target, databases, clocks, progress, report);
     }
 
     /** Empties the target and these buckets if it has data. */
@@ -142,8 +145,7 @@ final class Migration implements AutoCloseable {
     }
 
     private void empty(List<byte[]> buckets) {
-        target.refresh();
-        target.callMasters("FLUSHALL").forEach(Reply::check);
+        databases.empty(target);
         for (byte[] bucket : buckets) {
             target.call(Request.of("KV.DELRANGE", bucket, "PREFIX", "")).check();
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Applies the replication stream to the target, and records the keys that it changes. A command on
@@ -107,18 +108,39 @@ final class Replayer {
                 database = command.database(1);
             }
             default -> {
-                changeCount++;
-                deletionCount += EXPIRY_COMMANDS.contains(command.name()) ? 1 : 0;
-                change(command);
+                if (concernsSelection(command)) {
+                    changeCount++;
+                    deletionCount += EXPIRY_COMMANDS.contains(command.name()) ? 1 : 0;
+                    change(command);
+                }
             }
         }
+    }
+
+    private boolean concernsSelection(Replicated command) {
+        IntPredicate isSelected = target.databases::includes;
+        return switch (command.name()) {
+            case "FUNCTION", "FLUSHALL", "EVAL", "EVALSHA" -> true;
+            case "SWAPDB" ->
+                    isSelected.test(command.database(1)) || isSelected.test(command.database(2));
+            default ->
+                    isSelected.test(database) || isSelected.test(command.writtenDatabase(database));
+        };
     }
 
     private void change(Replicated command) {
         switch (command.name()) {
             case "FUNCTION" -> hasChangedLibraries = true;
-            case "FLUSHALL" -> empty(0, command.name());
-            case "FLUSHDB" -> empty(database, command.name());
+            case "FLUSHALL" -> {
+                flush();
+                watch.flush(() -> target.databases.empty(target.deployment));
+            }
+            case "FLUSHDB" -> {
+                flush();
+                if (target.select(database)) {
+                    watch.flush(() -> target.deployment.flush("FLUSHDB"));
+                }
+            }
             case "SWAPDB" -> throw new Resync("the source has run SWAPDB");
             case "EVAL", "EVALSHA" ->
                     throw CommandFailure.unusable(
@@ -137,15 +159,17 @@ final class Replayer {
             }
             return;
         }
-        int written = command.writtenDatabase(database);
+        if (command.namesDatabase()) {
+            keys.forEach(key -> record(new KeyName(database, key), false));
+            record(new KeyName(command.writtenDatabase(database), keys.getLast()), false);
+            if (!target.databases.isAll()) {
+                return; // the number may be that of another application's database in the target
+            }
+        }
         Request request = command.isComplete() ? command.request(keys.getFirst()) : null;
         boolean fits = request != null && request.bytes() <= target.requestBytesMax;
-        boolean keepsTrust =
-                fits && keys.size() == 1 && written == database && !command.expiresFields();
+        boolean keepsTrust = fits && keys.size() == 1 && !command.expiresFields();
         keys.forEach(key -> record(new KeyName(database, key), keepsTrust));
-        if (written != database) {
-            record(new KeyName(written, keys.getLast()), false);
-        }
         if (request != null && fits) {
             if (pipelineBytes + request.bytes() > Deployment.DUPLEX_BYTES) {
                 send();
@@ -157,16 +181,11 @@ final class Replayer {
     }
 
     private void record(KeyName key, boolean keepsTrust) {
-        changed.add(key);
+        if (target.databases.includes(key.database())) {
+            changed.add(key);
+        }
         if (!keepsTrust) {
             changed.distrust(key);
-        }
-    }
-
-    private void empty(int index, String command) {
-        flush();
-        if (target.select(index)) {
-            watch.flush(command);
         }
     }
 

@@ -53,6 +53,11 @@ record Replicated(String name, List<byte[]> words, long wordCount) {
         return (int) RespInput.number(':', ":" + keyword(word(index)));
     }
 
+    /** Returns whether it writes to a database that an argument names. */
+    boolean namesDatabase() {
+        return writtenDatabase(-1) >= 0;
+    }
+
     /** Returns the database that {@code MOVE} or {@code COPY} writes to, or else the given one. */
     int writtenDatabase(int selected) {
         int database = name.equals("MOVE") ? database(2) : selected;

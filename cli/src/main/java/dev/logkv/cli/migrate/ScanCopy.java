@@ -19,6 +19,7 @@ final class ScanCopy {
     private final Migration migration;
     private final Deployment source;
     private final Deployment target;
+    private final Databases databases;
     private final Inventory from;
     private final Inventory to;
     private final Progress progress;
@@ -28,6 +29,7 @@ final class ScanCopy {
         this.migration = migration;
         source = migration.openSource(login);
         target = migration.target;
+        databases = migration.databases;
         from = new Inventory(source);
         to = new Inventory(target);
         progress = migration.progress;
@@ -39,9 +41,10 @@ final class ScanCopy {
     void run() {
         var writes = new SourceWrites(source);
         var losses = new SourceLosses(from);
-        long keyCount = from.allKeyCount();
-        List<byte[]> buckets = from.buckets();
-        List<byte[]> replaced = from.isLogKV() ? to.buckets() : List.of();
+        long keyCount = databases.sourceKeyCount(from);
+        boolean hasBuckets = databases.isAll() && from.isLogKV();
+        List<byte[]> buckets = hasBuckets ? from.buckets() : List.of();
+        List<byte[]> replaced = hasBuckets ? to.buckets() : List.of();
         boolean isOccupied =
                 migration.checkContent(
                         () -> keyCount == 0 && Migration.filledCount(source, buckets) == 0,
@@ -49,10 +52,10 @@ final class ScanCopy {
         announce(keyCount, buckets.size());
         Destination copy = migration.destination(source);
         List<byte[]> libraries = libraries();
-        if (!from.isLogKV()) {
+        if (!from.isLogKV() && databases.includes(0)) {
             reportIndexes();
         }
-        if (from.mayHideBuckets()) {
+        if (hasBuckets && from.mayHideBuckets()) {
             report.add(
                     Kind.NOT_COPIED,
                     Subject.SOURCE,
@@ -136,7 +139,7 @@ final class ScanCopy {
         ToLongFunction<List<KeyState>> verifier =
                 batch -> KeyVerifier.verify(copy, database, batch).size();
         long equal = keys.forEach(verifier);
-        long expiring = progress.retry(() -> from.mortalCount(database) + to.mortalCount(database));
+        long expiring = progress.retry(() -> from.mortalCount(database) + to.mortalCount(databases.inTarget(database)));
         long expected = progress.retry(from::keyCount);
         long actual = progress.retry(to::keyCount);
         if (expected != actual || expiring > 0 || report.hasProblems()) {
@@ -155,9 +158,9 @@ final class ScanCopy {
 
     private long eachDatabase(IntToLongFunction work) {
         long sum = 0;
-        for (int index : progress.retry(this::allDatabases)) {
+        for (int index : progress.retry(() -> databases.of(from, to))) {
             source.select(index);
-            target.select(index);
+            target.select(databases.inTarget(index));
             if (progress.retry(() -> bothHave(index))) {
                 sum += work.applyAsLong(index);
             }
@@ -165,13 +168,6 @@ final class ScanCopy {
         source.select(0);
         target.select(0);
         return sum;
-    }
-
-    /** Includes the target's, because a source that restarts may lose a whole database. */
-    private Set<Integer> allDatabases() {
-        Set<Integer> indexes = from.databases();
-        indexes.addAll(to.databases());
-        return indexes;
     }
 
     private boolean bothHave(int database) {
@@ -193,6 +189,9 @@ final class ScanCopy {
     }
 
     private long eachBucket(Supplier<Collection<byte[]>> buckets, ToLongFunction<byte[]> work) {
+        if (!databases.isAll()) {
+            return 0;
+        }
         boolean hasBuckets = progress.retry(to::isLogKV);
         long sum = 0;
         for (byte[] bucket : progress.retry(buckets)) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ final class Snapshot {
     private static final long BATCH_BYTES = 512 << 10;
 
     private final MemorySegment content;
+    private final Databases databases;
     private final Progress progress;
+    private final Set<Integer> filledDatabases = new TreeSet<>();
     private final List<byte[]> libraries = new ArrayList<>();
     private final Set<RdbFile.ModuleState> modules = new LinkedHashSet<>();
     private long keyCount;
@@ -37,7 +40,8 @@ final class Snapshot {
      *
      * @param name for messages
      */
-    Snapshot(MemorySegment content, String name, Progress progress) {
+    Snapshot(MemorySegment content, String name, Databases databases, Progress progress) {
+        this.databases = databases;
         this.content = content;
         this.progress = progress;
         try {
@@ -54,8 +58,14 @@ final class Snapshot {
         }
     }
 
+    /** Returns the number of keys in the selected databases. */
     long keyCount() {
         return keyCount;
+    }
+
+    /** Returns the databases that have keys, whether they are selected or not. */
+    Set<Integer> filledDatabases() {
+        return filledDatabases;
     }
 
     /** Copies everything to a target without keys, and verifies it. */
@@ -90,8 +100,10 @@ final class Snapshot {
 
     private void note(RdbFile.Part part) {
         switch (part) {
-            case RdbFile.Key _ -> {
-                keyCount++;
+            case RdbFile.Key key -> {
+                ElementLimit.check(64L * filledDatabases.size());
+                filledDatabases.add(key.database());
+                keyCount += databases.includes(key.database()) ? 1 : 0;
                 progress.advance(1);
             }
             case RdbFile.Library(byte[] code) -> {
@@ -163,10 +175,12 @@ final class Snapshot {
         return expired;
     }
 
-    /** Skips empty collections, as Redis does. */
-    private static RdbFile.@Nullable Key nextKey(RdbFile file) {
+    /** Skips other databases, and empty collections, as Redis does. */
+    private RdbFile.@Nullable Key nextKey(RdbFile file) {
         for (RdbFile.Part part = file.next(); part != null; part = file.next()) {
+            progress.advance(0);
             if (part instanceof RdbFile.Key key
+                    && databases.includes(key.database())
                     && !(key.value() instanceof RdbElements elements && elements.isVoid())) {
                 return key;
             }

@@ -16,7 +16,7 @@ final class SourceWrites {
     private static final String PREFIX = "cmdstat_";
 
     /** What a master sends to its replicas for an expired key. */
-    private static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
+    static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
 
     private final Deployment source;
     private final Map<Endpoint, Map<String, Long>> before = new HashMap<>();

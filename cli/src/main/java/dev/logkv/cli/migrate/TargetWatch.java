@@ -45,13 +45,9 @@ final class TargetWatch {
     }
 
     /** Runs the migration's own {@code FLUSHALL} or {@code FLUSHDB}. */
-    void flush(String command) {
+    void flush(Runnable command) {
         check();
-        target.progress.repeat(
-                () -> {
-                    target.deployment.refresh();
-                    target.deployment.callMasters(command).forEach(Reply::check);
-                });
+        target.progress.repeat(command);
         countWipes();
     }
 
