@@ -6,7 +6,9 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.Report.Kind;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,20 +30,28 @@ final class Cutover {
     /** How often the source is paused, if writes pass because the pause ends too early. */
     private static final int ATTEMPTS_MAX = 3;
 
+    /**
+     * The user's choices.
+     *
+     * @param pause how long writes stay paused afterwards; null if the user stops the writers
+     * @param isFailoverDisabled whether the user ensures that no replica is promoted meanwhile
+     * @param acceptedRefusals the commands that the target may refuse
+     */
+    record Options(
+            @Nullable Duration pause, boolean isFailoverDisabled, List<String> acceptedRefusals) {}
+
     private final Deployment source;
     private final Destination target;
     private final @Nullable Duration pause;
+    private final boolean checksFailover;
     private final Duration timeout;
 
-    /**
-     * Checks that the source can pause.
-     *
-     * @param pause how long writes stay paused afterwards; null if the user stops the writers
-     */
-    Cutover(Deployment source, Destination target, @Nullable Duration pause, Duration timeout) {
+    /** Checks that the source can pause, and that this would stop the application's writes. */
+    Cutover(Deployment source, Destination target, Options options, Duration timeout) {
         this.source = source;
         this.target = target;
-        this.pause = pause;
+        pause = options.pause();
+        checksFailover = pause != null && !options.isFailoverDisabled();
         this.timeout = timeout;
 
         Refusal refusal = pause == null ? null : source.call(pauseFor(Duration.ZERO)).refusal();
@@ -51,15 +61,25 @@ final class Cutover {
                             + refusal.reason()
                             + "; with --no-pause, you stop the writers instead");
         }
+        Optional<String> risk = failoverRisk();
+        if (risk.isPresent()) {
+            throw CommandFailure.usage("the source may fail over: " + risk.get());
+        }
         if (pause != null && !target.databases.isAll()) {
             target.progress.warn(
                     "the cutover will pause writes to all databases of the source; if others are in use, stop the application's writers instead, and use --no-pause");
         }
     }
 
-    void run(Reconciler reconciler, Replayer replayer) {
+    void run(Reconciler reconciler, Replayer replayer, RefusedCommands refused) {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
             converge(reconciler);
+            refused.print();
+            if (!target.report.hasProblems()) {
+                target.progress
+                        .retry(this::failoverRisk)
+                        .ifPresent(risk -> target.report.add(Kind.FAILOVER, Subject.SOURCE, risk));
+            }
             long startNanos = Pace.REAL.nanos();
             boolean wasIdle =
                     (pause == null || target.report.hasProblems())
@@ -70,12 +90,17 @@ final class Cutover {
                             replayer.changeCount(true),
                             reconciler.recopiedCount(),
                             reconciler.lengthCheckedCount(),
-                            Pace.REAL.nanos() - startNanos);
+                            Pace.REAL.nanos() - startNanos,
+                            refused.tallies());
             if (wasIdle) {
                 return;
             }
         }
         target.report.add(Kind.NOT_IDLE, Subject.SOURCE, "it was written to during the cutover");
+    }
+
+    private Optional<String> failoverRisk() {
+        return checksFailover ? Failover.riskOf(source) : Optional.empty();
     }
 
     private void converge(Reconciler reconciler) {

@@ -9,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A migration from a busy source, as its replica.
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * maintains it, and the {@link Cutover} empties the queue while nothing changes. So replaying need
  * not be exact. A command that the target lacks, that spans its shards, whose reply is lost, or
  * whose key has expired there during the lag, only makes the {@link Reconciler} copy that key
- * again.
+ * again. Whether the application would work on the target is for {@link RefusedCommands} to say.
  */
 final class Follower {
     private static final int SNAPSHOTS_MAX = 5;
@@ -39,14 +38,11 @@ final class Follower {
     private final Destination target;
     private final Libraries libraries;
     private final Cutover cutover;
+    private final RefusedCommands refused;
     private boolean isOccupied;
 
-    /**
-     * Checks both sides.
-     *
-     * @param pause as for {@link Cutover}
-     */
-    Follower(Migration migration, Login login, CutoverRequest request, @Nullable Duration pause) {
+    /** Checks both sides. */
+    Follower(Migration migration, Login login, CutoverRequest request, Cutover.Options options) {
         this.migration = migration;
         this.login = login;
         this.request = request;
@@ -57,7 +53,8 @@ final class Follower {
                 migration.checkContent(() -> migration.databases.sourceKeyCount(new Inventory(source)) == 0, List.of());
         target = migration.destination(source);
         libraries = new Libraries(target, migration.replaces);
-        cutover = new Cutover(source, target, pause, migration.timeout);
+        cutover = new Cutover(source, target, options, migration.timeout);
+        refused = new RefusedCommands(source, target, options.acceptedRefusals());
     }
 
     void run() throws IOException {
@@ -105,24 +102,28 @@ final class Follower {
             throws IOException {
         long snapshotNanos = Pace.REAL.nanos();
         TargetWatch watch = copySnapshot(link);
-        var replayer = new Replayer(link, source, target, changed, watch, snapshotNanos);
+        var replayer = new Replayer(link, source, target, changed, watch, refused, snapshotNanos);
         var reconciler =
                 new Reconciler(
                         target,
                         changed,
                         probe,
                         replayer,
-                        watch,
+                        () -> {
+                            watch.check();
+                            refused.checkScripts();
+                        },
                         () -> libraries.copy(progress.retry(() -> Libraries.of(source))));
         Supplier<String> status =
                 () ->
-                        "following: lag %s and %s; %s to verify"
+                        "following: lag %s and %s; %s to verify%s"
                                 .formatted(
                                         Humanize.time(replayer.lagNanos()),
                                         Humanize.bytes(
                                                 link.receivedOffset() - link.appliedOffset()),
                                         Report.count(
-                                                changed.count(), "changed key", "changed keys"));
+                                                changed.count(), "changed key", "changed keys"),
+                                        refused.status());
         progress.describe(status);
         reconciler.round();
         progress.say(status.get());
@@ -136,7 +137,7 @@ final class Follower {
         awaitRequest(reconciler);
         progress.say("cutting over");
         changed.distrustAll();
-        cutover.run(reconciler, replayer);
+        cutover.run(reconciler, replayer, refused);
     }
 
     private TargetWatch copySnapshot(ReplicaLink link) throws IOException {

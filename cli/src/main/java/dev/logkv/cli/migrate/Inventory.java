@@ -1,11 +1,14 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.server.client.Endpoint;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,6 +43,26 @@ final class Inventory {
 
     boolean isLogKV() {
         return !values("server", "logkv_version").isEmpty();
+    }
+
+    /** Returns whether it is a single server that follows another. */
+    boolean isReplica() {
+        return !deployment.topology().isCluster()
+                && values("replication", "role").contains("slave");
+    }
+
+    /** Returns how often a node has run each command, by its name in lower case. */
+    Map<String, Long> calls(Endpoint node) {
+        Map<String, Long> calls = new HashMap<>();
+        Map<String, String> stats = deployment.call(node, "INFO", "commandstats").info();
+        stats.forEach(
+                (name, line) -> calls.put(name.replace("cmdstat_", ""), counter(line, "calls")));
+        return calls;
+    }
+
+    long callCount(Endpoint node, List<String> commands) {
+        Map<String, Long> calls = calls(node);
+        return commands.stream().mapToLong(name -> calls.getOrDefault(name, 0L)).sum();
     }
 
     /** Returns whether all masters claim to be at least a version of Redis. */
@@ -185,7 +208,7 @@ final class Inventory {
     }
 
     /** Reads a number from a value of {@code INFO} such as {@code keys=2,expires=1}, or 0. */
-    static long counter(String line, String name) {
+    private static long counter(String line, String name) {
         return Stream.of(line.split(","))
                 .filter(part -> part.startsWith(name + "="))
                 .mapToLong(part -> Long.parseLong(part.substring(name.length() + 1)))

@@ -35,7 +35,8 @@ import picocli.CommandLine.ParentCommand;
                     + " all or selected databases with their deadlines, functions, and LogKV's ordinary buckets. Then"
                     + " reads both sides again and compares them.",
             "Without --follow, the source must be idle: stop its writers first. It is only read. The exit code is 1"
-                    + " if anything was not copied or differs, or if the source was written to."
+                    + " if anything was not copied or differs, if the source was written to or may be"
+                    + " stale, or if the target refuses its commands."
         },
         footer = {
             "",
@@ -103,6 +104,22 @@ public final class MigrateCommand implements Callable<Integer> {
             description =
                     "With --follow: do not pause the source. Stop its writers before the cutover.")
     private boolean noPause;
+
+    @Option(
+            names = "--failover-disabled",
+            description =
+                    "With --follow: pause the source although it has replicas or Sentinel. You"
+                            + " ensure that no replica is promoted from the cutover on.")
+    private boolean failoverDisabled;
+
+    @Option(
+            names = "--accept-refused",
+            paramLabel = "COMMAND",
+            split = ",",
+            description =
+                    "With --follow: cut over although the target refuses these commands, because"
+                            + " the application will no longer send them.")
+    private List<String> acceptedRefusals = new ArrayList<>();
 
     @Option(
             names = "--source-password-file",
@@ -191,6 +208,9 @@ public final class MigrateCommand implements Callable<Integer> {
         if (!follow && (cutoverFile != null || pause != null || noPause)) {
             throw CommandFailure.usage("--cutover-file, --pause and --no-pause need --follow");
         }
+        if (!follow && (failoverDisabled || !acceptedRefusals.isEmpty())) {
+            throw CommandFailure.usage("--failover-disabled and --accept-refused need --follow");
+        }
         if (pause != null && (noPause || pause.toSeconds() < 1)) {
             throw CommandFailure.usage("--pause must be at least 1s, and excludes --no-pause");
         }
@@ -209,12 +229,9 @@ public final class MigrateCommand implements Callable<Integer> {
             FileCopy.run(migration, Path.of(source));
         } else if (follow) {
             var request = new CutoverRequest(cutoverFile, context.streams());
-            new Follower(
-                            migration,
-                            from,
-                            request,
-                            noPause ? null : Objects.requireNonNullElse(pause, Duration.ofHours(1)))
-                    .run();
+            Duration time = noPause ? null : Objects.requireNonNullElse(pause, Duration.ofHours(1));
+            var options = new Cutover.Options(time, failoverDisabled, acceptedRefusals);
+            new Follower(migration, from, request, options).run();
         } else {
             new ScanCopy(migration, from).run();
         }

@@ -88,7 +88,7 @@ final class Migration implements AutoCloseable {
 
     void checkTarget() {
         target.checkAddresses();
-        if (!target.topology().isCluster() && to.values("replication", "role").contains("slave")) {
+        if (to.isReplica()) {
             throw CommandFailure.usage("the target is a replica; name its master");
         }
         if (!to.isAtLeast(6, 2)) {

@@ -20,7 +20,7 @@ final class Reconciler {
     private final ChangedKeys changed;
     private final SourceProbe probe;
     private final Replayer replayer;
-    private final TargetWatch watch;
+    private final Runnable checkTarget;
     private final Runnable copyLibraries;
     private long recopiedCount;
     private long lengthCheckedCount;
@@ -30,9 +30,9 @@ final class Reconciler {
             ChangedKeys changed,
             SourceProbe probe,
             Replayer replayer,
-            TargetWatch watch,
+            Runnable checkTarget,
             Runnable copyLibraries) {
-        this.watch = watch;
+        this.checkTarget = checkTarget;
         this.target = target;
         this.changed = changed;
         this.probe = probe;
@@ -60,7 +60,7 @@ final class Reconciler {
                                 .collect(Collectors.groupingBy(KeyName::database))
                                 .values()
                                 .forEach(this::verify));
-        watch.check();
+        checkTarget.run();
         return Duration.ofNanos(Pace.REAL.nanos() - startNanos);
     }
 

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the replication stream to the target, and records the keys that it changes. A command on
@@ -18,19 +19,27 @@ import java.util.function.IntPredicate;
 final class Replayer {
     private static final Set<String> EXPIRY_COMMANDS = Set.of("DEL", "UNLINK", "HDEL");
 
+    /** A request, with the name under which its refusal counts. */
+    private record Queued(String name, Request request) {}
+
     private final ReplicaLink link;
     private final Destination target;
     private final ChangedKeys changed;
     private final TargetWatch watch;
+    private final RefusedCommands refused;
+    private final boolean isTargetCluster;
     private final CommandKeys commandKeys;
     private final RespInput input;
     private final long startOffset;
-    private final List<Request> pipeline = new ArrayList<>();
+    private final List<Queued> pipeline = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
     private long pipelineBytes;
 
     /** The offset after the last command of the pipeline. */
     private long queuedOffset;
+
+    /** Null outside a transaction, and once there is no need to watch its slots. */
+    private @Nullable TransactionSlots transaction;
 
     private int database;
     private long changeCount;
@@ -49,11 +58,14 @@ final class Replayer {
             Destination target,
             ChangedKeys changed,
             TargetWatch watch,
+            RefusedCommands refused,
             long snapshotNanos) {
         this.watch = watch;
         this.link = link;
         this.target = target;
         this.changed = changed;
+        this.refused = refused;
+        isTargetCluster = target.progress.retry(target.deployment::topology).isCluster();
         commandKeys = new CommandKeys(source, target.progress);
         input = new RespInput(link::read);
         startOffset = link.appliedOffset();
@@ -102,7 +114,9 @@ final class Replayer {
     /** A transaction's commands are applied singly: they may span the target's shards. */
     private void apply(Replicated command) {
         switch (command.name()) {
-            case "PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
+            case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
+            case "MULTI" -> transaction = isTargetCluster ? new TransactionSlots() : null;
+            case "EXEC" -> transaction = null;
             case "SELECT" -> {
                 flush();
                 database = command.database(1);
@@ -166,18 +180,34 @@ final class Replayer {
                 return; // the number may be that of another application's database in the target
             }
         }
-        Request request = command.isComplete() ? command.request(keys.getFirst()) : null;
-        boolean fits = request != null && request.bytes() <= target.requestBytesMax;
-        boolean keepsTrust = fits && keys.size() == 1 && !command.expiresFields();
+        boolean fits = command.requestBytes() <= target.requestBytesMax;
+        boolean isSent = fits && command.isComplete();
+        boolean keepsTrust = isSent && keys.size() == 1 && !command.expiresFields();
         keys.forEach(key -> record(new KeyName(database, key), keepsTrust));
-        if (request != null && fits) {
-            if (pipelineBytes + request.bytes() > Deployment.DUPLEX_BYTES) {
-                send();
-            }
-            pipeline.add(request);
-            pipelineBytes += request.bytes();
-            queuedOffset = offset();
+        if (isSent) {
+            enqueue(command.name(), command.request(keys.getFirst()));
+        } else if (!fits) {
+            refused.add(
+                    command.name(),
+                    Writes.tooLarge(command.requestBytes(), target.requestBytesMax));
         }
+        Request probe =
+                transaction == null
+                        ? null
+                        : transaction.add(keys, EXPIRY_COMMANDS.contains(command.name()));
+        if (probe != null) {
+            enqueue(RefusedCommands.TRANSACTION, probe);
+            transaction = null;
+        }
+    }
+
+    private void enqueue(String name, Request request) {
+        if (pipelineBytes + request.bytes() > Deployment.DUPLEX_BYTES) {
+            send();
+        }
+        pipeline.add(new Queued(name, request));
+        pipelineBytes += request.bytes();
+        queuedOffset = offset();
     }
 
     private void record(KeyName key, boolean keepsTrust) {
@@ -196,23 +226,26 @@ final class Replayer {
 
     private void send() {
         if (!pipeline.isEmpty() && target.select(database)) {
+            List<Request> requests = pipeline.stream().map(Queued::request).toList();
             try {
-                List<Reply> replies = target.deployment.run(pipeline, null);
+                List<Reply> replies = target.deployment.run(requests, null);
                 for (int i = 0; i < replies.size(); i++) {
-                    if (replies.get(i).refusal() != null) {
-                        distrust(pipeline.get(i));
+                    Refusal refusal = replies.get(i).refusal();
+                    if (refusal != null) {
+                        distrust(requests.get(i));
+                        refused.add(pipeline.get(i).name(), refusal);
                     }
                 }
             } catch (Outage | Refusal e) {
                 target.progress.say(
                         e.getMessage()
                                 + "; the keys of the last commands will be compared with the source");
-                pipeline.forEach(this::distrust);
+                requests.forEach(this::distrust);
                 // Waits for the target, so that the following commands are not lost too.
                 target.progress.retry(
                         () ->
                                 target.deployment.run(
-                                        pipeline.stream()
+                                        requests.stream()
                                                 .map(lost -> Request.of("EXISTS", lost.route))
                                                 .toList(),
                                         null));

@@ -12,9 +12,11 @@ import java.util.Locale;
  * @param name in upper case
  * @param words the name and the arguments; only the first ones if all would not fit in memory
  * @param wordCount how many there were
+ * @param requestBytes the size of all, as in {@link Request#bytes}
  */
-record Replicated(String name, List<byte[]> words, long wordCount) {
-    private static final int WORD_OVERHEAD_BYTES = 64;
+record Replicated(String name, List<byte[]> words, long wordCount, long requestBytes) {
+    /** What a word takes on this command's heap, beyond what it counts in a request. */
+    private static final int WORD_OVERHEAD_BYTES = 32;
 
     static Replicated read(RespInput input, long bytesMax) throws IOException {
         String header = input.line();
@@ -23,8 +25,8 @@ record Replicated(String name, List<byte[]> words, long wordCount) {
         long bytes = 0;
         for (long i = 0; i < count; i++) {
             long length = RespInput.number('$', input.line());
-            bytes += length + WORD_OVERHEAD_BYTES;
-            if (bytes <= bytesMax) {
+            bytes += length + Request.ARGUMENT_OVERHEAD_BYTES;
+            if (bytes + i * WORD_OVERHEAD_BYTES <= bytesMax) {
                 words.add(input.string(length));
             } else {
                 input.string(length, _ -> {});
@@ -33,7 +35,7 @@ record Replicated(String name, List<byte[]> words, long wordCount) {
         if (words.isEmpty()) {
             throw RespInput.unexpected(header);
         }
-        return new Replicated(keyword(words.getFirst()), words, count);
+        return new Replicated(keyword(words.getFirst()), words, count, bytes);
     }
 
     boolean isComplete() {

@@ -25,7 +25,13 @@ final class Report {
         /** Copied, but it does not behave as in the source. */
         DEGRADED("copied with a loss"),
         DIFFERS("differs"),
-        NOT_IDLE("not idle");
+        NOT_IDLE("not idle"),
+        /** The source may lack writes of its master. */
+        STALE("may be stale"),
+        /** The target refuses one of the application's commands. */
+        REFUSED("refused"),
+        /** A replica could take over from the paused source. */
+        FAILOVER("may fail over");
 
         private final String words;
 
@@ -51,7 +57,7 @@ final class Report {
      *
      * @param lengthCheckedKeys the large keys that the last round has compared only by length
      */
-    record Following(long commands, long recopiedKeys, long lengthCheckedKeys, long cutoverNanos) {}
+    record Following(long commands, long recopiedKeys, long lengthCheckedKeys, long cutoverNanos, List<RefusedCommands.Tally> refused) {}
 
     private record Mark(Kind kind, UUID subject) {}
 
@@ -148,10 +154,19 @@ final class Report {
                                                                         "large key",
                                                                         "large keys")
                                                                 + " by length"),
-                        hasProblems()
-                                ? "the target is not a complete copy: "
-                                        + count(problemCount, "problem", "problems")
-                                : "no differences");
+                        verdict());
+    }
+
+    private String verdict() {
+        if (!hasProblems()) {
+            return "no differences";
+        }
+        boolean isCopyComplete =
+                listed.stream()
+                        .map(Problem::kind)
+                        .allMatch(kind -> kind == Kind.REFUSED || kind == Kind.FAILOVER);
+        return (isCopyComplete ? "do not switch: " : "the target is not a complete copy: ")
+                + count(problemCount, "problem", "problems");
     }
 
     private String amount(long keys, long entries) {
@@ -181,6 +196,9 @@ final class Report {
                 json.writeNumberProperty("recopiedKeys", following.recopiedKeys());
                 json.writeNumberProperty("lengthCheckedKeys", following.lengthCheckedKeys());
                 json.writeNumberProperty("cutoverMillis", following.cutoverNanos() / 1_000_000);
+                json.writeArrayPropertyStart("refusedCommands");
+                following.refused().forEach(tally -> write(json, tally));
+                json.writeEndArray();
             }
             json.writeNumberProperty("problemCount", problemCount);
             json.writeArrayPropertyStart("problems");
@@ -189,6 +207,15 @@ final class Report {
             json.writeEndObject();
         }
         return text.toString();
+    }
+
+    private static void write(JsonGenerator json, RefusedCommands.Tally tally) {
+        json.writeStartObject();
+        json.writeStringProperty("command", tally.command());
+        json.writeNumberProperty("count", tally.count());
+        json.writeBooleanProperty("accepted", tally.isAccepted());
+        json.writeStringProperty("reason", tally.reason());
+        json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, Problem problem) {

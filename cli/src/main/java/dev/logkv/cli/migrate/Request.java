@@ -10,7 +10,7 @@ import java.util.List;
 final class Request {
 
     /** What a LogKV server counts for each argument, besides its length. */
-    private static final int ARGUMENT_OVERHEAD_BYTES = 32;
+    static final int ARGUMENT_OVERHEAD_BYTES = 32;
 
     private static final byte[] LINE_END = {'\r', '\n'};
 

@@ -50,6 +50,7 @@ final class ScanCopy {
                         () -> keyCount == 0 && Migration.filledCount(source, buckets) == 0,
                         replaced);
         announce(keyCount, buckets.size());
+        var link = new MasterLink(source, progress, report);
         Destination copy = migration.destination(source);
         List<byte[]> libraries = libraries();
         if (!from.isLogKV() && databases.includes(0)) {
@@ -77,6 +78,7 @@ final class ScanCopy {
         progress.begin("verifying buckets", ProgressBar.UNKNOWN);
         report.verifiedEntries =
                 eachBucket(this::allBuckets, bucket -> new BucketCopier(source, copy, bucket).verify());
+        link.check(migration.timeout);
         report.addWrites(progress.retry(writes::since));
         progress.retry(losses::since)
                 .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
@@ -93,10 +95,6 @@ final class ScanCopy {
                                                 + Report.count(bucketCount, "bucket", "buckets")));
         if (from.optional("COMMAND", "INFO", "SET").isEmpty()) {
             progress.warn("the source refuses COMMAND INFO, so writes to it may go unnoticed");
-        }
-        if (from.values("replication", "master_link_status").contains("down")) {
-            progress.warn(
-                    "the source is a replica that has lost its master, so its data may be old");
         }
         if (!from.hasSection("commandstats")) {
             progress.warn("the source has no INFO commandstats, so writes to it may go unnoticed");

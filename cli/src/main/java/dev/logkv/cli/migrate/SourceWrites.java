@@ -13,54 +13,51 @@ import java.util.TreeMap;
  */
 final class SourceWrites {
 
-    private static final String PREFIX = "cmdstat_";
 
     /** What a master sends to its replicas for an expired key. */
     static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
 
     private final Deployment source;
+    private final Inventory inventory;
+
+    /** Whether it is a replica with deadlines, which counts its master's expiry as commands. */
+    private final boolean countsExpiry;
+
     private final Map<Endpoint, Map<String, Long>> before = new HashMap<>();
 
     /** Takes the first counts. */
     SourceWrites(Deployment source) {
         this.source = source;
-        source.topology().masters().forEach(master -> before.put(master, calls(master)));
+        inventory = new Inventory(source);
+        countsExpiry =
+                inventory.isReplica()
+                        && (!inventory.isListComplete()
+                                || inventory.databases().stream()
+                                        .anyMatch(database -> inventory.mortalCount(database) > 0));
+        source.topology().masters().forEach(master -> before.put(master, inventory.calls(master)));
     }
 
     /** Returns how often each write command was called since. */
     SortedMap<String, Long> since() {
-        boolean isReplica = new Inventory(source).values("replication", "role").contains("slave");
+
         SortedMap<String, Long> writes = new TreeMap<>();
         for (Endpoint master : source.topology().masters()) {
             Map<String, Long> first = before.get(master);
             if (first == null) {
                 continue;
             }
-            calls(master)
+            inventory.calls(master)
                     .forEach(
                             (command, count) -> {
                                 long added = count - first.getOrDefault(command, 0L);
                                 if (added > 0
-                                        && !(isReplica && EXPIRY_COMMANDS.contains(command))
+                                        && !(countsExpiry && EXPIRY_COMMANDS.contains(command))
                                         && isWrite(master, command)) {
                                     writes.merge(command, added, Long::sum);
                                 }
                             });
         }
         return writes;
-    }
-
-    private Map<String, Long> calls(Endpoint node) {
-        Map<String, Long> calls = new HashMap<>();
-        for (Map.Entry<String, String> field :
-                source.call(node, "INFO", "commandstats").info().entrySet()) {
-            if (field.getKey().startsWith(PREFIX)) {
-                calls.put(
-                        field.getKey().substring(PREFIX.length()),
-                        Inventory.counter(field.getValue(), "calls"));
-            }
-        }
-        return calls;
     }
 
     private boolean isWrite(Endpoint node, String command) {

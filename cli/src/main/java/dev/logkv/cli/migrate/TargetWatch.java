@@ -78,12 +78,6 @@ final class TargetWatch {
     }
 
     private long wipesOf(Endpoint master) {
-        Map<String, String> calls = target.deployment.call(master, "INFO", "commandstats").info();
-        return WIPING_COMMANDS.stream()
-                .mapToLong(
-                        name ->
-                                Inventory.counter(
-                                        calls.getOrDefault("cmdstat_" + name, ""), "calls"))
-                .sum();
+        return inventory.callCount(master, WIPING_COMMANDS);
     }
 }

@@ -28,6 +28,12 @@ final class Writes {
         this.refused = refused;
     }
 
+    static Refusal tooLarge(long requestBytes, long requestBytesMax) {
+        return new Refusal(
+                "an element needs a request of %s; the target accepts %s"
+                        .formatted(Humanize.bytes(requestBytes), Humanize.bytes(requestBytesMax)));
+    }
+
     /** Adds a write whose subject is its key. */
     void add(Request request) {
         add(request.route, request);
@@ -35,13 +41,7 @@ final class Writes {
 
     void add(byte[] subject, Request request) {
         if (request.bytes() > requestBytesMax) {
-            refused.accept(
-                    subject,
-                    new Refusal(
-                            "an element needs a request of %s; the target accepts %s"
-                                    .formatted(
-                                            Humanize.bytes(request.bytes()),
-                                            Humanize.bytes(requestBytesMax))));
+            refused.accept(subject, tooLarge(request.bytes(), requestBytesMax));
             return;
         }
         if (bytes + request.bytes() > Math.min(PIPELINE_BYTES, requestBytesMax)) {

@@ -1,0 +1,50 @@
+package dev.logkv.cli.migrate;
+
+import java.util.Map;
+import java.util.Optional;
+/**
+ * Finds what could replace the source after the cutover. The pause holds only the source itself,
+ * and looks like a failure to a failover manager, as does stopping the source. A promoted replica
+ * would then acknowledge writes that the target never gets.
+ *
+ * <p>Only Sentinel can be recognized. Every other manager needs a replica too.
+ */
+final class Failover {
+
+    private static final String SENTINEL_CHANNEL = "__sentinel__:hello";
+
+    private Failover() {}
+
+    /** Describes the risk and what to do about it, if there is one. */
+    static Optional<String> riskOf(Deployment source) {
+        String otherwise =
+                ", and add --failover-disabled. Or stop the writers before the cutover, and use --no-pause";
+        if (hasSentinel(source)) {
+            return Optional.of(
+                    "Sentinel watches it, and would promote a replica that accepts writes during the pause. On every Sentinel, set down-after-milliseconds above the pause"
+                            + otherwise);
+        }
+        long replicas = replicaCount(source);
+        return replicas <= 0
+                ? Optional.empty()
+                : Optional.of(
+                        "it has %s, which would accept writes during the pause if promoted. Turn off any automatic failover%s"
+                                .formatted(Report.count(replicas, "replica", "replicas"), otherwise));
+    }
+
+    private static boolean hasSentinel(Deployment source) {
+        Reply count = source.call(Request.keyless("PUBSUB", "NUMSUB", SENTINEL_CHANNEL));
+        if (count.refusal() == null) {
+            return count.at(1).number() > 0;
+        }
+        Reply clients = source.call(Request.keyless("CLIENT", "LIST", "TYPE", "pubsub"));
+        return clients.refusal() == null && clients.text().contains(" name=sentinel-");
+    }
+
+    /** A replica that announces no port, such as this command, cannot be promoted. */
+    private static long replicaCount(Deployment source) {
+        Map<String, String> info = source.call(Request.keyless("INFO", "replication")).info();
+        return Long.parseLong(info.getOrDefault("connected_slaves", "0"))
+                - info.values().stream().filter(replica -> replica.contains(",port=0,")).count();
+    }
+}

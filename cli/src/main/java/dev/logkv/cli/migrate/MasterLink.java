@@ -1,0 +1,103 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+/**
+ * Reports an idle source that may lack its master's writes: a replica that is not linked throughout
+ * the copy, or a master that becomes a replica. In a cluster, {@link SourceLosses} covers failover.
+ */
+final class MasterLink {
+
+    /** The fields of {@code CLIENT LIST} that change when a replica connects again. */
+    private static final Pattern IDENTITY = Pattern.compile("\\b(id|laddr|fd)=\\S+");
+
+    private static final String ADVICE =
+            "; migrate from the master, or if that is gone for good, first run REPLICAOF NO ONE on the replica";
+
+    /**
+     * The source's role.
+     *
+     * @param connection identifies a replica's link; empty if it has none, or does not show it
+     */
+    private record State(boolean isReplica, List<String> connection) {
+        boolean isDetached() {
+            return isReplica && connection.isEmpty();
+        }
+    }
+
+    private final Deployment source;
+    private final Inventory inventory;
+    private final Progress progress;
+    private final Report report;
+    private final State first;
+
+    /** Checks the source before the copy. */
+    MasterLink(Deployment source, Progress progress, Report report) {
+        this.source = source;
+        this.progress = progress;
+        this.report = report;
+        inventory = new Inventory(source);
+        first = state();
+        if (first.isDetached()) {
+            report("it is a replica, and CLIENT LIST shows no link to its master");
+        }
+    }
+
+    /** Checks it after the verification. */
+    void check(Duration timeout) {
+        if (first.isDetached()) {
+            return;
+        }
+        boolean isSilent = first.isReplica() && !hearsFromMaster(timeout);
+        if (!isUnchanged()) {
+            report(
+                    first.isReplica()
+                            ? "it is a replica that lost its master during the copy"
+                            : "it became a replica during the copy");
+        } else if (isSilent) {
+            report("it is a replica that got nothing from its master within --timeout");
+        }
+    }
+
+    /**
+     * A link counts as up for a minute after a partition, and for ever below another replica that
+     * is cut off. Only the master's periodic ping proves that its earlier writes have arrived.
+     */
+    private boolean hearsFromMaster(Duration timeout) {
+        progress.say("the source is a replica; waiting for its master's next ping");
+        List<String> before = offset();
+        for (long since = Pace.REAL.nanos(); offset().equals(before); Pace.REAL.pause()) {
+            progress.advance(0);
+            if (Pace.REAL.hasPassed(timeout, since) || !isUnchanged()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<String> offset() {
+        return progress.retry(() -> inventory.values("replication", "slave_repl_offset"));
+    }
+
+    private boolean isUnchanged() {
+        return progress.retry(this::state).equals(first);
+    }
+
+    private State state() {
+        if (!inventory.isReplica()) {
+            return new State(false, List.of());
+        }
+        Reply link = source.call(Request.keyless("CLIENT", "LIST", "TYPE", "master"));
+        Matcher fields = IDENTITY.matcher(link.refusal() == null ? link.text() : "");
+        return new State(true, fields.results().map(MatchResult::group).toList());
+    }
+
+    private void report(String reason) {
+        report.add(Kind.STALE, Subject.SOURCE, reason + ADVICE);
+    }
+}

@@ -1,0 +1,123 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.Report.Kind;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+/**
+ * The source's commands that the target refuses. Their keys are copied again, so the data agrees,
+ * but the application would get the same errors after the switch. Each is therefore a problem,
+ * unless the user has accepted it.
+ */
+final class RefusedCommands {
+
+    /** The name under which transactions and scripts count that span the target's slots. */
+    static final String TRANSACTION = "MULTI";
+
+    private static final List<String> SCRIPT_COMMANDS =
+            List.of("eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro");
+
+    /** Errors that only show that a key differs, as after a lost command or an early expiry. */
+    private static final Pattern ABOUT_CONTENT =
+            Pattern.compile(
+                    "replies: (WRONGTYPE|NOGROUP|BUSYGROUP|BUSYKEY|INVALIDOBJ|ERR (no such key"
+                            + "|index out of range|(hash )?value is not an? |increment |resulting score"
+                            + "|The XGROUP subcommand requires|The stream has exhausted"
+                            + "|The \\w+ specified in X(ADD|SETID) is (equal or )?smaller))");
+
+    /** How often a command was refused, and why at first. */
+    record Tally(String command, long count, String reason, boolean isAccepted) {}
+
+    private final Deployment source;
+    private final Destination target;
+    private final Set<String> accepted;
+    private final Map<String, Tally> tallies = new TreeMap<>();
+    private long scriptCount;
+
+    RefusedCommands(Deployment source, Destination target, List<String> accepted) {
+        this.source = source;
+        this.target = target;
+        this.accepted =
+                accepted.stream()
+                        .map(name -> name.toUpperCase(Locale.ROOT))
+                        .collect(Collectors.toSet());
+        scriptCount = countScripts();
+    }
+
+    /** Notes the target's reply to a replayed command. */
+    void add(String command, Refusal refusal) {
+        if (!ABOUT_CONTENT.matcher(refusal.reason()).find()) {
+            add(command, 1, refusal);
+        }
+    }
+
+    /** Only the effects of scripts are replicated, so the target is asked whether it runs any. */
+    void checkScripts() {
+        long before = scriptCount;
+        scriptCount = target.progress.retry(this::countScripts);
+        if (scriptCount > before) {
+            Request script = Request.keyless("EVAL", "return 1", 0);
+            Refusal refusal = target.progress.retry(() -> target.deployment.call(script)).refusal();
+            // This command's user need not be allowed to run them.
+            if (refusal != null && !refusal.reason().contains("NOPERM")) {
+                add("EVAL", scriptCount - before, refusal);
+            }
+        }
+    }
+
+    List<Tally> tallies() {
+        return List.copyOf(tallies.values());
+    }
+
+    /** Returns the counts as an addition to a status line. */
+    String status() {
+        return tallies.isEmpty()
+                ? ""
+                : tallies.values().stream()
+                        .map(tally -> Humanize.count(tally.count()) + " " + tally.command())
+                        .collect(Collectors.joining(", ", "; the target has refused ", ""));
+    }
+
+    /** Prints the count and the reason of each. */
+    void print() {
+        tallies.values().forEach(this::print);
+    }
+
+    private void print(Tally tally) {
+        target.progress.warn(
+                "the target has refused %s %s: %s"
+                        .formatted(Humanize.count(tally.count()), tally.command(), tally.reason()));
+    }
+
+    private void add(String command, long count, Refusal refusal) {
+        Tally old = tallies.get(command);
+        if (old != null) {
+            tallies.put(
+                    command,
+                    new Tally(command, old.count() + count, old.reason(), old.isAccepted()));
+            return;
+        }
+        // The error for an unknown command quotes the application's data.
+        String reason = refusal.reason().split(", with args beginning", 2)[0];
+        tallies.put(command, new Tally(command, count, reason, accepted.contains(command)));
+        if (!accepted.contains(command)) {
+            target.report.add(
+                    Kind.REFUSED,
+                    Subject.SOURCE,
+                    "its command %s%s would fail after the switch: %s; remove the cause, or repeat with --accept-refused %1$s"
+                            .formatted(
+                                    command,
+                                    command.equals(TRANSACTION) ? " (a transaction or script)" : "",
+                                    reason));
+        }
+    }
+
+    private long countScripts() {
+        return new Inventory(source).callCount(source.topology().owner(0), SCRIPT_COMMANDS);
+    }
+}
