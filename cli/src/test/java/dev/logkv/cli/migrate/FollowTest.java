@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class FollowTest {
 
     @BeforeEach
     void start() throws IOException {
-        data = servers.logkv();
+        data = servers.logkvWithScripts();
         target = servers.logkv();
         master = servers.keep(new MockMaster(data));
     }
@@ -54,12 +55,56 @@ class FollowTest {
         master.writeAs(
                 "XADD s 1-1 LIMIT 1", "XADD s KEEPREF IDMP p i MAXLEN = 1 LIMIT 9 1-1 LIMIT 1");
 
-        Cli.Result result = cutOverAtOnce(master.address());
+        Cli.Result result = cutOverAtOnce(master.address(), "--accept-refused=set");
 
         assertThat(result.out())
                 .as(result.err())
-                .contains("\"complete\":true", "\"recopiedKeys\":3");
+                .contains("\"complete\":true", "\"recopiedKeys\":3", "\"count\":1,\"accepted\":true");
         Samples.assertEqual(data, target, data.keys());
+    }
+
+    @Test
+    void follow_commandsThatTheTargetRefuses_areCounted_andTheSourceIsNotPaused() throws IOException {
+        master.writeAs("SET k 1", "SET k 1 UNKNOWN");
+        master.writeAs("SET k 2", "SET k 2 UNKNOWN");
+        master.writeAs("RPUSH differs a", "SET differs string");
+        master.write("RPUSH differs b", "XADD s 1-1 f v");
+        master.writeAs("PING", "XADD s 1-1 f v");
+
+        Cli.Result result =
+                cutOverAtOnce(
+                        servers.intercept(
+                                master.address(), "PSYNC", () -> master.writeAs("EVAL return 0", "PING")));
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err())
+                .contains("has refused 1 EVAL, 2 SET", "--accept-refused SET", "--scripts")
+                .doesNotContain("RPUSH", "XADD", "ready");
+        assertThat(result.out())
+                .contains(
+                        "\"complete\":false",
+                        "\"problemCount\":2",
+                        "{\"kind\":\"refused\"",
+                        "{\"command\":\"SET\",\"count\":2,\"accepted\":false,\"reason\":",
+                        "ERR syntax error");
+        assertThat(master.isPaused()).isFalse();
+        Samples.assertEqual(data, target, List.of("k", "differs"));
+    }
+
+    @Test
+    void cutover_withAReplicaThatCouldBePromoted_needsFailoverDisabled() throws IOException {
+        Cli.Result late =
+                cutOverAtOnce(servers.intercept(master.address(), "PSYNC", master::attachReplica));
+        Cli.Result early = cutOverAtOnce(master.address());
+
+        assertThat(late.exitCode()).isOne();
+        assertThat(late.out()).contains("{\"kind\":\"failover\",\"reason\":\"it has 1 replica");
+        assertThat(early.exitCode()).isEqualTo(2);
+        assertThat(early.err()).contains("--failover-disabled", "--no-pause");
+        assertThat(cutOverAtOnce(master.address(), "--no-pause").exitCode()).isZero();
+        assertThat(master.isPaused()).isFalse();
+        assertThat(cutOverAtOnce(master.address(), "--failover-disabled").exitCode()).isZero();
+        assertThat(master.isPaused()).isTrue();
     }
 
     @Test
@@ -126,13 +171,11 @@ class FollowTest {
                 .contains("exists already");
     }
 
-    private Cli.Result cutOverAtOnce(Server source) {
+    private Cli.Result cutOverAtOnce(Server source, String... options) {
+        Stream<String> command =
+                Stream.of("migrate", "--follow", "--json", source.url(), target.url());
         return Cli.runWithInput(
                 "cutover\n".getBytes(StandardCharsets.UTF_8),
-                "migrate",
-                "--follow",
-                "--json",
-                source.url(),
-                target.url());
+                Stream.concat(command, Stream.of(options)).toArray());
     }
 }

@@ -24,6 +24,7 @@ final class MockMaster implements AutoCloseable {
     private Socket replica;
     private int sent;
     private boolean isPaused;
+    private int replicaCount;
 
     MockMaster(Server data) throws IOException {
         this.data = data;
@@ -48,6 +49,11 @@ final class MockMaster implements AutoCloseable {
     synchronized void disconnect(String id) throws IOException {
         history = id;
         replica.close();
+    }
+
+    /** Shows a replica besides the command itself. */
+    synchronized void attachReplica() {
+        replicaCount++;
     }
 
     synchronized boolean isPaused() {
@@ -121,7 +127,9 @@ final class MockMaster implements AutoCloseable {
             case "[INFO, server]" -> "redis_version:7.4.0";
 
             case "[INFO, replication]" ->
-                    "role:master\nmaster_replid:"
+                    "role:master\nslave0:ip=127.0.0.1,port=0,state=online\nconnected_slaves:"
+                            + (1 + replicaCount)
+                            + "\nmaster_replid:"
                             + history
                             + "\nmaster_repl_offset:"
                             + stream.length();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
+import dev.logkv.cli.Cli;
 import dev.logkv.server.ServerOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -46,7 +48,7 @@ class RedisFollowTest {
             throws Exception {
         Server source = master("--repl-diskless-sync", diskless, "--repl-backlog-size", "64mb");
         Server target =
-                shards == 0 ? servers.logkv() : servers.logkvCluster(temp, 2, shards).getFirst();
+                shards == 0 ? servers.logkvWithScripts() : servers.logkvCluster(temp, 2, shards).getFirst();
         Samples.fill(source);
         Samples.fillStreams(source);
         var writer = servers.keep(new Server(source.port));
@@ -107,6 +109,59 @@ class RedisFollowTest {
     }
 
     @Test
+    void follow_selectedDatabases_renumbersThem_andLeavesTheOthersAlone() throws Exception {
+        Server source = master().run("SET flushed v", "SELECT 2", "SET flushed v", "SELECT 0");
+        Server target = servers.logkv().run("SELECT 2", "SET foreign v", "SELECT 0");
+        var run = new FollowRun(temp, source, target, "--databases=0:1,2:0", "--no-pause", "--accept-refused=EVAL");
+        sync(run, source, target.run("SELECT 1"));
+        source.run("FLUSHALL", "SET a 1", "MOVE a 2", "SET gone 1", "MOVE gone 3", "SWAPDB 3 4");
+        source.run("SELECT 2", "COPY a b DB 2", "SELECT 4", "COPY gone c DB 0", "FLUSHDB");
+
+        var other = servers.keep(new Server(source.port)).run("SELECT 7");
+        var _ =
+                CompletableFuture.runAsync(
+                        () -> writeUntilClosed(other), Thread.ofPlatform().daemon()::start);
+
+        assertThat(run.assertCutsOver().err()).doesNotContain("starting again");
+        assertThat(IntStream.range(0, 5).mapToObj(i -> target.run("SELECT " + i).keys()))
+                .map(Set::copyOf)
+                .containsExactly(
+                        Set.of("a", "b"), Set.of("c"), Set.of("foreign"), Set.of(), Set.of());
+    }
+
+    @Test
+    void follow_commandsAndTransactionsAcrossSlots_areNamed() throws Exception {
+        Server source = master().run("RPUSH waiting 1 2");
+        Server target = servers.redisCluster(temp).getFirst();
+        var run = new FollowRun(temp, source, target);
+        sync(run, source, target);
+        source.run("LMOVE waiting running LEFT RIGHT", "LMOVE waiting running LEFT RIGHT");
+        source.run("MULTI", "DEL waiting running", "INCR a", "INCR b", "EXEC");
+        source.run("MULTI", "INCR {tag}a", "INCR {tag}b", "EXEC", "MULTI", "DEL a", "DEL b", "EXEC");
+
+        Cli.Result result = run.cutOver();
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.out())
+                .contains("\"LMOVE\",\"count\":2,", "\"MULTI\",\"count\":1,", "CROSSSLOT")
+                .doesNotContain("INCR", "differs");
+    }
+
+    @Test
+    void follow_aMasterThatSentinelWatches_isRefused_alsoWithoutPubsubPermission() throws Exception {
+        Server source = master().run("ACL SETUSER mover on nopass ~* +@all -pubsub");
+        Server target = servers.logkv();
+        servers.sentinel(temp, source);
+
+        for (Server login : List.of(source, source.as("mover"))) {
+            Cli.Result result =
+                    Servers.migrate(login, target, "--follow", "--cutover-file", temp.resolve("go"));
+            assertThat(result.exitCode()).isEqualTo(2);
+            assertThat(result.err()).contains("Sentinel watches it", "--failover-disabled");
+        }
+    }
+
+    @Test
     void follow_afterSwapdbOrBeyondTheBacklog_startsAgain() throws Exception {
         Server source = master("--repl-backlog-size", "16kb").run("SET k v");
         Server target = servers.logkv();
@@ -132,7 +187,8 @@ class RedisFollowTest {
                 new FollowRun(
                         temp,
                         servers.intercept(source, "60000", () -> source.run("RPUSH list last")),
-                        target);
+                        target,
+                        "--accept-refused=SET");
         sync(run, source, target);
         source.call("SET", "huge", "0123456789".repeat(600_000));
         source.run("RPUSH list more");
@@ -141,7 +197,7 @@ class RedisFollowTest {
         target.run("LSET list 7 wrong");
 
         assertThat(run.assertCutsOver().out())
-                .contains("\"recopiedKeys\":2,\"lengthCheckedKeys\":1");
+                .contains("\"recopiedKeys\":2,\"lengthCheckedKeys\":1", "\"SET\",\"count\":1,");
         assertThat(content(target, "list")).isEqualTo(content(source, "list"));
     }
 

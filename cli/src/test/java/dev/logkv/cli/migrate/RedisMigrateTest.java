@@ -126,13 +126,53 @@ class RedisMigrateTest {
 
     @Test
     void migrate_betweenAMasterAndItsReplica_isRefused() throws Exception {
-        Server master = servers.redis(temp, "--repl-diskless-sync-delay", "0").run("SET k v");
-        Server replica = servers.redis(temp, "--replicaof", "127.0.0.1", "" + master.port);
-        Servers.await(() -> replica.text("GET k").equals("v"));
+        Server master = servers.redis(temp).run("SET k v");
+        Server replica = servers.redisReplica(temp, master);
 
         assertThat(Servers.migrate(replica, master, "--replace").exitCode()).isEqualTo(2);
         assertThat(Servers.migrate(master, replica, "--replace").exitCode()).isEqualTo(2);
         Servers.assertMigrates(replica, servers.logkv());
+    }
+
+    @Test
+    void migrate_fromAReplicaThatLosesItsMaster_isNotComplete() throws Exception {
+        Server master = servers.redis(temp).run("SET k v");
+        Server replica = servers.redisReplica(temp, master);
+        Server below = servers.redisReplica(temp, replica);
+        Server target = servers.logkv();
+        Runnable detach =
+                () -> master.run("ACL SETUSER default -psync -sync", "CLIENT KILL TYPE replica");
+
+        assertStale(servers.intercept(replica, "SCAN", detach), target, "during the copy");
+        assertStale(replica, target, "shows no link to its master");
+        assertStale(below, target, "nothing from its master");
+
+        Servers.assertMigrates(replica.run("REPLICAOF NO ONE"), target, "--replace");
+        Runnable demote = () -> replica.run("REPLICAOF 127.0.0.1 " + master.port);
+        assertStale(servers.intercept(replica, "SCAN", demote), target, "became a replica");
+    }
+
+    @Test
+    void migrate_fromAReplicaThatReconnectsAfterADeletion_isNotComplete() throws Exception {
+        Server master = servers.redis(temp).run("SET k v", "SET deleted v");
+        Server replica = servers.redisReplica(temp, master);
+        Runnable interrupt =
+                () -> {
+                    master.run("CLIENT KILL TYPE replica", "DEL deleted");
+                    master.text("WAIT 1 0");
+                };
+
+        Cli.Result result =
+                Servers.migrate(servers.intercept(replica, "SCAN", interrupt), servers.logkv());
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err()).contains("lost its master during the copy", "(1 del)");
+    }
+
+    private static void assertStale(Server source, Server target, String reason) {
+        Cli.Result result = Servers.migrate(source, target, "--json", "--replace", "--timeout=1s");
+        assertThat(result.exitCode()).as(result.err()).isOne();
+        assertThat(result.out()).contains("\"complete\":false", "\"kind\":\"stale\"", reason);
     }
 
     @Test

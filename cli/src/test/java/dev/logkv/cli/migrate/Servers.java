@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -86,11 +87,35 @@ final class Servers implements AfterEachCallback {
     Server redis(Path directory, String... options) throws Exception {
         int port = Ports.free();
         var command =
-                new ArrayList<>(List.of(System.getProperty("logkv.redis.server", "redis-server")));
+                new ArrayList<>(List.of(redisProgram()));
         command.addAll(List.of("--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
         command.addAll(List.of("--dir", Files.createTempDirectory(directory, "redis").toString()));
         command.addAll(List.of(options));
         return start(command, port);
+    }
+
+    /** Starts a replica, and waits until it is linked to its master, which pings it each second. */
+    Server redisReplica(Path directory, Server master) throws Exception {
+        master.run("CONFIG SET repl-diskless-sync-delay 0", "CONFIG SET repl-ping-replica-period 1");
+        Server replica = redis(directory, "--replicaof", "127.0.0.1", "" + master.port);
+        await(() -> replica.text("INFO replication").contains("master_link_status:up"));
+        return replica;
+    }
+
+    /** Starts a Sentinel, and waits until it watches a master. */
+    void sentinel(Path directory, Server master) throws Exception {
+        int port = Ports.free();
+        String settings = "bind 127.0.0.1\nport %d\nsentinel monitor shop 127.0.0.1 %d 1\n";
+        Path file =
+                Files.writeString(
+                        directory.resolve("sentinel.conf"),
+                        String.format(Locale.ROOT, settings, port, master.port));
+        start(List.of(redisProgram(), file.toString(), "--sentinel"), port);
+        await(() -> master.text("CLIENT LIST TYPE pubsub").contains("sentinel"));
+    }
+
+    private static String redisProgram() {
+        return System.getProperty("logkv.redis.server", "redis-server");
     }
 
     /** Starts a Redis Cluster of two masters. */
