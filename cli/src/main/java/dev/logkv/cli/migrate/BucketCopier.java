@@ -61,10 +61,11 @@ final class BucketCopier {
     }
 
     private void createEmpty() {
-        Writes writes = target.writes(
-                (_, refusal) -> {
-                    throw refusal;
-                });
+        Writes writes =
+                target.writes(
+                        (_, refusal) -> {
+                            throw refusal;
+                        });
         writes.add(Request.of("KV.PUT", bucket, "", ""));
         writes.add(Request.of("KV.DEL", bucket, ""));
         writes.flush();

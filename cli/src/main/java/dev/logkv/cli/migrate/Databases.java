@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Which of the source's databases are copied, and their numbers in the target. Without a selection,
  * all keep their numbers. Reports, and all other classes, name a database as the source does.
@@ -51,7 +52,9 @@ final class Databases {
         int to = pair.group(2) == null ? from : Integer.parseInt(pair.group(2));
         if (selection.containsValue(to) || selection.put(from, to) != null) {
             throw CommandFailure.usage(
-                    "--databases names a database twice, in " + text + "; it cannot merge or duplicate them");
+                    "--databases names a database twice, in "
+                            + text
+                            + "; it cannot merge or duplicate them");
         }
     }
 

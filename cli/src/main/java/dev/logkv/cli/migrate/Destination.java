@@ -22,7 +22,12 @@ final class Destination {
 
     private final Map<Integer, Boolean> existing = new HashMap<>();
 
-    Destination(Deployment deployment, Databases databases, Clocks clocks, Progress progress, Report report) {
+    Destination(
+            Deployment deployment,
+            Databases databases,
+            Clocks clocks,
+            Progress progress,
+            Report report) {
         this.databases = databases;
         this.deployment = deployment;
         this.clocks = clocks;

@@ -2,6 +2,7 @@ package dev.logkv.cli.migrate;
 
 import java.util.Map;
 import java.util.Optional;
+
 /**
  * Finds what could replace the source after the cutover. The pause holds only the source itself,
  * and looks like a failure to a failover manager, as does stopping the source. A promoted replica
@@ -29,7 +30,8 @@ final class Failover {
                 ? Optional.empty()
                 : Optional.of(
                         "it has %s, which would accept writes during the pause if promoted. Turn off any automatic failover%s"
-                                .formatted(Report.count(replicas, "replica", "replicas"), otherwise));
+                                .formatted(
+                                        Report.count(replicas, "replica", "replicas"), otherwise));
     }
 
     private static boolean hasSentinel(Deployment source) {

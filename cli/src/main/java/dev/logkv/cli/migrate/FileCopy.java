@@ -26,7 +26,10 @@ final class FileCopy {
             MemorySegment content =
                     channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             migration.checkTarget();
-            copy(migration, new Snapshot(content, path.toString(), migration.databases, migration.progress));
+            copy(
+                    migration,
+                    new Snapshot(
+                            content, path.toString(), migration.databases, migration.progress));
         }
     }
 

@@ -50,7 +50,9 @@ final class Follower {
         source = migration.openSource(login);
         checkSource(source);
         isOccupied =
-                migration.checkContent(() -> migration.databases.sourceKeyCount(new Inventory(source)) == 0, List.of());
+                migration.checkContent(
+                        () -> migration.databases.sourceKeyCount(new Inventory(source)) == 0,
+                        List.of());
         target = migration.destination(source);
         libraries = new Libraries(target, migration.replaces);
         cutover = new Cutover(source, target, options, migration.timeout);
@@ -62,7 +64,13 @@ final class Follower {
             try (var link = new ReplicaLink(login, migration.timeout, progress);
                     var probe =
                             progress.retry(
-                                    () -> new SourceProbe(login, migration.timeout, source, link, progress));
+                                    () ->
+                                            new SourceProbe(
+                                                    login,
+                                                    migration.timeout,
+                                                    source,
+                                                    link,
+                                                    progress));
                     var changed = new ChangedKeys(CHANGED_KEYS_BYTES)) {
                 follow(link, probe, changed);
                 return;
@@ -144,7 +152,12 @@ final class Follower {
         try (FileChannel file = Spool.temporaryFile();
                 Arena arena = Arena.ofConfined()) {
             progress.repeat(() -> link.start(file));
-            var snapshot = new Snapshot(Spool.map(file, arena), "the source's snapshot", migration.databases, progress);
+            var snapshot =
+                    new Snapshot(
+                            Spool.map(file, arena),
+                            "the source's snapshot",
+                            migration.databases,
+                            progress);
             request.checkPossible();
             progress.say(
                     "copying a snapshot of " + Report.count(snapshot.keyCount(), "key", "keys"));

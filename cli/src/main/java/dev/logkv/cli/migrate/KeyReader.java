@@ -49,7 +49,6 @@ final class KeyReader {
         return left.refusal() != null || left.number() < 0 ? left : new Reply(now + left.number());
     }
 
-
     void forEachPage(ValueType type, byte[] key, Consumer<Page> visitor) {
         var pager = new Pager();
         for (String cursor = ValueType.START; cursor != null; ) {

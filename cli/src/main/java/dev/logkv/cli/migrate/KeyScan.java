@@ -105,5 +105,4 @@ final class KeyScan {
         }
         return sum;
     }
-
 }

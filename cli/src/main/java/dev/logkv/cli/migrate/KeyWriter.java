@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+
 /**
  * Gives keys of the target's selected database their {@link KeyState}. The writes for a key begin
  * by replacing or deleting it, and are only ever repeated from there. So neither a duplicate in a

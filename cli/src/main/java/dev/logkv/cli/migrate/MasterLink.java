@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /**
  * Reports an idle source that may lack its master's writes: a replica that is not linked throughout
  * the copy, or a master that becomes a replica. In a cluster, {@link SourceLosses} covers failover.

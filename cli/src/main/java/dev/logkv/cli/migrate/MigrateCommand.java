@@ -189,7 +189,8 @@ public final class MigrateCommand implements Callable<Integer> {
         Login to = Login.of("target", target, targetFiles, streams);
         var databases = new Databases(from == null ? null : from.database, to.database, selection);
         Report report;
-        try (var migration = new Migration(to, databases, timeout, replace, streams, quiet.isSet());
+        try (var migration =
+                        new Migration(to, databases, timeout, replace, streams, quiet.isSet());
                 var interrupts = new InterruptReporter(streams, migration::state)) {
             report = migration.report;
             if (interrupts.run(() -> migration.run(() -> copy(migration, from))) != ExitCodes.OK) {

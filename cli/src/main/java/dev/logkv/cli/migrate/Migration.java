@@ -30,7 +30,13 @@ final class Migration implements AutoCloseable {
     private @Nullable Deployment openedSource;
     private volatile boolean hasWritten;
 
-    Migration(Login target, Databases databases, Duration timeout, boolean replaces, Streams streams, boolean isQuiet) {
+    Migration(
+            Login target,
+            Databases databases,
+            Duration timeout,
+            boolean replaces,
+            Streams streams,
+            boolean isQuiet) {
         this.databases = databases;
         this.target = new Deployment(target, timeout, true);
         this.timeout = timeout;

@@ -243,5 +243,4 @@ final class Node implements AutoCloseable {
             // Every write that counts has been acknowledged.
         }
     }
-
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+
 /**
  * The source's commands that the target refuses. Their keys are copied again, so the data agrees,
  * but the application would get the same errors after the switch. Each is therefore a problem,

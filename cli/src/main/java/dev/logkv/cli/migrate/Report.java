@@ -57,7 +57,12 @@ final class Report {
      *
      * @param lengthCheckedKeys the large keys that the last round has compared only by length
      */
-    record Following(long commands, long recopiedKeys, long lengthCheckedKeys, long cutoverNanos, List<RefusedCommands.Tally> refused) {}
+    record Following(
+            long commands,
+            long recopiedKeys,
+            long lengthCheckedKeys,
+            long cutoverNanos,
+            List<RefusedCommands.Tally> refused) {}
 
     private record Mark(Kind kind, UUID subject) {}
 

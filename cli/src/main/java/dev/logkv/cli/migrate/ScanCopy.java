@@ -70,14 +70,17 @@ final class ScanCopy {
                 eachDatabase(index -> keys(index).forEach(new KeyWriter(copy, index)::write));
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
         report.copiedEntries =
-                eachBucket(this::sourceBuckets, bucket -> new BucketCopier(source, copy, bucket).copy());
+                eachBucket(
+                        this::sourceBuckets,
+                        bucket -> new BucketCopier(source, copy, bucket).copy());
 
         progress.begin("verifying", keyCount);
-        report.verifiedKeys =
-                eachDatabase(index -> verify(copy, index));
+        report.verifiedKeys = eachDatabase(index -> verify(copy, index));
         progress.begin("verifying buckets", ProgressBar.UNKNOWN);
         report.verifiedEntries =
-                eachBucket(this::allBuckets, bucket -> new BucketCopier(source, copy, bucket).verify());
+                eachBucket(
+                        this::allBuckets,
+                        bucket -> new BucketCopier(source, copy, bucket).verify());
         link.check(migration.timeout);
         report.addWrites(progress.retry(writes::since));
         progress.retry(losses::since)
@@ -137,7 +140,11 @@ final class ScanCopy {
         ToLongFunction<List<KeyState>> verifier =
                 batch -> KeyVerifier.verify(copy, database, batch).size();
         long equal = keys.forEach(verifier);
-        long expiring = progress.retry(() -> from.mortalCount(database) + to.mortalCount(databases.inTarget(database)));
+        long expiring =
+                progress.retry(
+                        () ->
+                                from.mortalCount(database)
+                                        + to.mortalCount(databases.inTarget(database)));
         long expected = progress.retry(from::keyCount);
         long actual = progress.retry(to::keyCount);
         if (expected != actual || expiring > 0 || report.hasProblems()) {

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The keys of the source's selected database. Small values are read in pipelines, and the others
  * only when their {@link KeyState} is used.

@@ -164,8 +164,7 @@ final class Snapshot {
                     && key.database() == database
                     && batch.size() < BATCH_KEYS_MAX
                     && file.position() - position + nameBytes < BATCH_BYTES);
-            List<KeyState> live =
-                    progress.retry(() -> batch.stream().filter(isLive).toList());
+            List<KeyState> live = progress.retry(() -> batch.stream().filter(isLive).toList());
             expired += batch.size() - live.size();
             if (!live.isEmpty() && target.select(database)) {
                 visitor.accept(database, live);

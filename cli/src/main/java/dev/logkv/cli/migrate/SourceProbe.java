@@ -40,7 +40,8 @@ final class SourceProbe implements AutoCloseable {
     private final Progress progress;
     private @Nullable Node node;
 
-    SourceProbe(Login login, Duration timeout, Deployment source, ReplicaLink link, Progress progress) {
+    SourceProbe(
+            Login login, Duration timeout, Deployment source, ReplicaLink link, Progress progress) {
         this.progress = progress;
         this.login = login;
         this.timeout = timeout;
@@ -104,7 +105,8 @@ final class SourceProbe implements AutoCloseable {
                 RdbValue value = decode(key, replies.next());
                 sample.keys().add(KeyState.saved(key.name(), deadline, value, progress));
             } else {
-                sample.lengths().put(new KeyState(key.name(), deadline, null, null), replies.next());
+                sample.lengths()
+                        .put(new KeyState(key.name(), deadline, null, null), replies.next());
             }
         }
         return sample;

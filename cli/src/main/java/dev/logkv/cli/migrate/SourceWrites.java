@@ -13,7 +13,6 @@ import java.util.TreeMap;
  */
 final class SourceWrites {
 
-
     /** What a master sends to its replicas for an expired key. */
     static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
 
@@ -46,7 +45,8 @@ final class SourceWrites {
             if (first == null) {
                 continue;
             }
-            inventory.calls(master)
+            inventory
+                    .calls(master)
                     .forEach(
                             (command, count) -> {
                                 long added = count - first.getOrDefault(command, 0L);

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The slots that one transaction or script of the source writes to. Its commands are replayed
  * singly, so a cluster accepts them even if it would refuse the whole.

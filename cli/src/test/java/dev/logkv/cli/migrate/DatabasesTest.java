@@ -54,7 +54,8 @@ class DatabasesTest {
 
     @Test
     void verification_ofSwappedDatabases_comparesEachWithItsCopy() throws IOException {
-        Server source = servers.logkv().run("SET k 0", "SELECT 1", "SET k 1", "SELECT 5", "SET k 5");
+        Server source =
+                servers.logkv().run("SET k 0", "SELECT 1", "SET k 1", "SELECT 5", "SET k 5");
         Server target = servers.logkv();
 
         Cli.Result result =
@@ -64,7 +65,9 @@ class DatabasesTest {
                         "--databases=0:1,1:0,5");
 
         assertThat(result.err()).contains("'extra' of database 1: it is only in the target");
-        assertThat(result.out()).startsWith("copied 3 keys and verified 3").endsWith(" 1 problem\n");
+        assertThat(result.out())
+                .startsWith("copied 3 keys and verified 3")
+                .endsWith(" 1 problem\n");
         assertThat(target.text("GET k")).isEqualTo("1");
         assertThat(target.run("SELECT 1").text("GET k")).isEqualTo("0");
         assertThat(target.run("SELECT 5").text("GET k")).isEqualTo("5");

@@ -59,12 +59,14 @@ class FollowTest {
 
         assertThat(result.out())
                 .as(result.err())
-                .contains("\"complete\":true", "\"recopiedKeys\":3", "\"count\":1,\"accepted\":true");
+                .contains(
+                        "\"complete\":true", "\"recopiedKeys\":3", "\"count\":1,\"accepted\":true");
         Samples.assertEqual(data, target, data.keys());
     }
 
     @Test
-    void follow_commandsThatTheTargetRefuses_areCounted_andTheSourceIsNotPaused() throws IOException {
+    void follow_commandsThatTheTargetRefuses_areCounted_andTheSourceIsNotPaused()
+            throws IOException {
         master.writeAs("SET k 1", "SET k 1 UNKNOWN");
         master.writeAs("SET k 2", "SET k 2 UNKNOWN");
         master.writeAs("RPUSH differs a", "SET differs string");
@@ -74,7 +76,9 @@ class FollowTest {
         Cli.Result result =
                 cutOverAtOnce(
                         servers.intercept(
-                                master.address(), "PSYNC", () -> master.writeAs("EVAL return 0", "PING")));
+                                master.address(),
+                                "PSYNC",
+                                () -> master.writeAs("EVAL return 0", "PING")));
 
         assertThat(result.exitCode()).isOne();
         assertThat(result.err())

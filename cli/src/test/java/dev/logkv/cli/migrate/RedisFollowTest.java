@@ -48,14 +48,23 @@ class RedisFollowTest {
             throws Exception {
         Server source = master("--repl-diskless-sync", diskless, "--repl-backlog-size", "64mb");
         Server target =
-                shards == 0 ? servers.logkvWithScripts() : servers.logkvCluster(temp, 2, shards).getFirst();
+                shards == 0
+                        ? servers.logkvWithScripts()
+                        : servers.logkvCluster(temp, 2, shards).getFirst();
         Samples.fill(source);
         Samples.fillStreams(source);
         var writer = servers.keep(new Server(source.port));
         var _ =
                 CompletableFuture.runAsync(
                         () -> writeUntilClosed(writer), Thread.ofPlatform().daemon()::start);
-        var run = new FollowRun(temp, source, target);
+        String refused =
+                "MSET,MSETEX,RENAME,COPY,BITOP,PFMERGE,DEL,LMOVE,SORT,ZUNIONSTORE,MULTI,EVAL,";
+        var run =
+                new FollowRun(
+                        temp,
+                        source,
+                        target,
+                        "--accept-refused=" + (shards == 0 ? "" : refused) + "XTRIM");
 
         Budget budget = Budget.startShare(4, 3);
         for (int i = 0; budget.allows(i); i++) {
@@ -112,7 +121,14 @@ class RedisFollowTest {
     void follow_selectedDatabases_renumbersThem_andLeavesTheOthersAlone() throws Exception {
         Server source = master().run("SET flushed v", "SELECT 2", "SET flushed v", "SELECT 0");
         Server target = servers.logkv().run("SELECT 2", "SET foreign v", "SELECT 0");
-        var run = new FollowRun(temp, source, target, "--databases=0:1,2:0", "--no-pause", "--accept-refused=EVAL");
+        var run =
+                new FollowRun(
+                        temp,
+                        source,
+                        target,
+                        "--databases=0:1,2:0",
+                        "--no-pause",
+                        "--accept-refused=EVAL");
         sync(run, source, target.run("SELECT 1"));
         source.run("FLUSHALL", "SET a 1", "MOVE a 2", "SET gone 1", "MOVE gone 3", "SWAPDB 3 4");
         source.run("SELECT 2", "COPY a b DB 2", "SELECT 4", "COPY gone c DB 0", "FLUSHDB");
@@ -137,7 +153,8 @@ class RedisFollowTest {
         sync(run, source, target);
         source.run("LMOVE waiting running LEFT RIGHT", "LMOVE waiting running LEFT RIGHT");
         source.run("MULTI", "DEL waiting running", "INCR a", "INCR b", "EXEC");
-        source.run("MULTI", "INCR {tag}a", "INCR {tag}b", "EXEC", "MULTI", "DEL a", "DEL b", "EXEC");
+        source.run(
+                "MULTI", "INCR {tag}a", "INCR {tag}b", "EXEC", "MULTI", "DEL a", "DEL b", "EXEC");
 
         Cli.Result result = run.cutOver();
 
@@ -148,14 +165,16 @@ class RedisFollowTest {
     }
 
     @Test
-    void follow_aMasterThatSentinelWatches_isRefused_alsoWithoutPubsubPermission() throws Exception {
+    void follow_aMasterThatSentinelWatches_isRefused_alsoWithoutPubsubPermission()
+            throws Exception {
         Server source = master().run("ACL SETUSER mover on nopass ~* +@all -pubsub");
         Server target = servers.logkv();
         servers.sentinel(temp, source);
 
         for (Server login : List.of(source, source.as("mover"))) {
             Cli.Result result =
-                    Servers.migrate(login, target, "--follow", "--cutover-file", temp.resolve("go"));
+                    Servers.migrate(
+                            login, target, "--follow", "--cutover-file", temp.resolve("go"));
             assertThat(result.exitCode()).isEqualTo(2);
             assertThat(result.err()).contains("Sentinel watches it", "--failover-disabled");
         }

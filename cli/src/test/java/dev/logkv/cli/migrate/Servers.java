@@ -86,8 +86,7 @@ final class Servers implements AfterEachCallback {
     /** Starts the {@code redis-server} on the path, or the program that a property names. */
     Server redis(Path directory, String... options) throws Exception {
         int port = Ports.free();
-        var command =
-                new ArrayList<>(List.of(redisProgram()));
+        var command = new ArrayList<>(List.of(redisProgram()));
         command.addAll(List.of("--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
         command.addAll(List.of("--dir", Files.createTempDirectory(directory, "redis").toString()));
         command.addAll(List.of(options));
@@ -96,7 +95,8 @@ final class Servers implements AfterEachCallback {
 
     /** Starts a replica, and waits until it is linked to its master, which pings it each second. */
     Server redisReplica(Path directory, Server master) throws Exception {
-        master.run("CONFIG SET repl-diskless-sync-delay 0", "CONFIG SET repl-ping-replica-period 1");
+        master.run(
+                "CONFIG SET repl-diskless-sync-delay 0", "CONFIG SET repl-ping-replica-period 1");
         Server replica = redis(directory, "--replicaof", "127.0.0.1", "" + master.port);
         await(() -> replica.text("INFO replication").contains("master_link_status:up"));
         return replica;
