@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.logkv.BackupStorage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -148,8 +149,8 @@ class S3NetworkTest {
     }
 
     @Test
-    void webIdentity_showsARefusal_andWorksOnceStsDoes() throws IOException {
-        var refuses = new AtomicBoolean(true);
+    void webIdentity_showsARefusalAndAnOutage_andWorksOnceStsDoes() throws IOException {
+        var status = new AtomicInteger(403);
         server =
                 HttpServer.create(
                         LOOPBACK,
@@ -161,7 +162,9 @@ class S3NetworkTest {
                                         exchange,
                                         200,
                                         exchange.getRequestHeaders().getFirst("Authorization"));
-                            } else if (refuses.get()) {
+                            } else if (status.get() == 503) {
+                                answer(exchange, 503, "<html>no healthy upstream</html>");
+                            } else if (status.get() == 403) {
                                 answer(
                                         exchange,
                                         403,
@@ -197,8 +200,13 @@ class S3NetworkTest {
                             new AwsSettings(Map.of(), Map.of()).credentials(http(Map.of())));
 
             assertThatThrownBy(() -> storage.get("a", 0, 999))
-                    .hasMessageContainingAll("AWS credentials", "not this role");
-            refuses.set(false);
+                    .hasMessageContainingAll("AWS credentials", "not this role")
+                    .isNotInstanceOf(BackupStorage.Unavailable.class);
+            status.set(503);
+            assertThatThrownBy(() -> storage.get("a", 0, 999))
+                    .hasMessageContainingAll("AWS credentials", "503")
+                    .isInstanceOf(BackupStorage.Unavailable.class);
+            status.set(200);
             assertThat(storage.get("a", 0, 999))
                     .asString(StandardCharsets.UTF_8)
                     .contains("Credential=ROLE/");

@@ -12,6 +12,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -171,30 +172,60 @@ class S3StorageTest {
     }
 
     @Test
-    void putAndCopy_carryTheEncryptionAndTheChosenChecksum() throws IOException {
-        var encrypting =
-                new S3Storage(client, "bucket", "p", Uploads.of("sse-kms-key-id=alias%2Fk", false));
+    void everyUpload_carriesTheEncryption_andNoDownloadDoes() throws IOException {
+        Map<String, String> headers =
+                Map.of(
+                        "sse=AES256", "AES256 null",
+                        "sse=aws:kms", "aws:kms null",
+                        "sse-kms-key-id=alias%2Fk", "aws:kms alias/k",
+                        "sse=aws:kms:dsse&sse-kms-key-id=k", "aws:kms:dsse k");
+        for (Map.Entry<String, String> each : headers.entrySet()) {
+            var encrypting = new S3Storage(client, "bucket", "p", Uploads.of(each.getKey(), true));
+            List.of("", "", "<CopyObjectResult/>", "x").forEach(this::ok);
+            requests.clear();
+
+            encrypting.put("a", new byte[1]);
+            assertThat(encrypting.putIfAbsent("b", new byte[1])).isTrue();
+            assertThat(encrypting.copy("a", "c")).isTrue();
+            assertThat(encrypting.get("c", 0, 1)).hasSize(1);
+
+            String expected = each.getValue();
+            assertThat(requests)
+                    .map(S3StorageTest::encryption)
+                    .containsExactly(expected, expected, expected, "null null");
+        }
+    }
+
+    private static String encryption(HttpExchange request) {
+        String name = "x-amz-server-side-encryption";
+        return request.getRequestHeaders().getFirst(name)
+                + " "
+                + request.getRequestHeaders().getFirst(name + "-aws-kms-key-id");
+    }
+
+    @Test
+    void put_carriesTheChosenChecksum_andCopyItsSource() throws IOException {
+        var plain = new S3Storage(client, "bucket", "p", Uploads.of(null, false));
         ok("");
-        ok("<CopyObjectResult/>");
         error(404, "NoSuchKey");
 
-        encrypting.put("a", new byte[1]);
-        assertThat(encrypting.copy("a", "b")).isTrue();
-        assertThat(encrypting.copy("c", "d")).isFalse();
+        plain.put("a", new byte[1]);
+        assertThat(plain.copy("c", "d")).isFalse();
 
-        for (HttpExchange request : requests) {
-            assertThat(request.getRequestHeaders().getFirst("x-amz-server-side-encryption"))
-                    .isEqualTo("aws:kms");
-            assertThat(
-                            request.getRequestHeaders()
-                                    .getFirst("x-amz-server-side-encryption-aws-kms-key-id"))
-                    .isEqualTo("alias/k");
-        }
         assertThat(requests.getFirst().getRequestHeaders().keySet())
                 .contains("Content-md5")
-                .noneMatch(name -> name.contains("checksum"));
-        assertThat(requests.get(1).getRequestHeaders().getFirst("x-amz-copy-source"))
-                .isEqualTo("bucket/p/a");
+                .noneMatch(name -> name.contains("checksum") || name.contains("encryption"));
+        assertThat(requests.getLast().getRequestHeaders().getFirst("x-amz-copy-source"))
+                .isEqualTo("bucket/p/c");
+    }
+
+    @Test
+    void get_isExemptFromTheTimeLimitOfUploads() throws IOException {
+        var hasty = new Uploads(true, null, null, Duration.ofMillis(1));
+        ok("x".repeat(4 << 20));
+
+        assertThat(new S3Storage(client, "bucket", "p", hasty).get("a", 0, Integer.MAX_VALUE))
+                .hasSize(4 << 20);
     }
 
     @Test
