@@ -277,8 +277,8 @@ public final class Backup {
      * Unless the handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated
      * or replaced.
      *
-     * <p>Until its first backup, its lag continues that of the earlier leaders. If none has made a
-     * backup, it counts from the epoch.
+     * <p>Until its first backup, its lag continues that of the earlier leaders. If none of its
+     * cluster has made a backup, it counts from the epoch.
      */
     public ContinuousBackup startAsLeader(
             Path store, ContinuousBackup.Policy policy, ContinuousBackup.Leader leader) {

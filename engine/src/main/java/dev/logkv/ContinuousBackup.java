@@ -59,7 +59,8 @@ public interface ContinuousBackup extends AutoCloseable {
          * Returns whether this replica should take the backup over now.
          *
          * @param writer the other node that backs the shard up; null if no node of this cluster
-         *     does, or if that one has committed nothing for five minutes
+         *     does, if that one has committed nothing for five minutes, or if it has restarted
+         *     twice while the shard was unprotected
          */
         boolean replaces(@Nullable UUID writer);
 
@@ -127,9 +128,10 @@ public interface ContinuousBackup extends AutoCloseable {
     /**
      * The state of a continuous backup.
      *
-     * @param hasBackup whether the store has been copied since the start
+     * @param hasBackup whether the store has been copied since the start; while standing by,
+     *     whether another replica has made a copy within 90 seconds more than the interval
      * @param lag all writes older than this are in the repository; without a backup, the time since
-     *     the start
+     *     the start. While standing by, it is 0 as long as there is such a copy
      * @param sequence the sequence number of the newest operation in the repository; 0 without a
      *     backup
      * @param uploadedBytes the bytes written to the repository since the start

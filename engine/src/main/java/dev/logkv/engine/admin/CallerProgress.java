@@ -62,6 +62,11 @@ public final class CallerProgress implements ProgressListener {
         }
     }
 
+    /** Returns whether the listener has thrown. */
+    public boolean isAborted() {
+        return thrown != null;
+    }
+
     private void tell() {
         Place place = reached;
         if (place == null || place.equals(told) || thrown != null) {

@@ -34,6 +34,9 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** The longest pause after other failures, whose retries read much more and seldom help. */
     private static final long RETRY_MILLIS_MAX = 60_000;
 
+    /** A shard's wait for shard 0 is a failure once the pauses have grown to this, after 31 s. */
+    private static final long WAITING_MILLIS = 16_000;
+
     /** The pause after a first failure, and while a replica stands by. */
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
@@ -57,17 +60,15 @@ public final class BackgroundBackup implements ContinuousBackup {
     private volatile @Nullable String problem;
     private volatile boolean isAbandoned;
 
-    /** The time from which the lag counts until the first backup. */
-    private volatile long startMillis;
-
     // What earlier followers have done.
     private volatile BackupFollower.@Nullable Reach earlierReach;
     private final AtomicLong earlierBytes = new AtomicLong();
 
     private volatile boolean isStandingBy;
+    private final Standby standby;
 
     // Only for the backup's thread.
-    private final Standby standby;
+    private BackupFollower.@Nullable CatchUp caughtUp;
     private boolean isFenced;
     private boolean mustResume;
     private long pauseMillis;
@@ -78,8 +79,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         this.clock = clock;
         this.store = store;
         this.policy = policy;
-        this.startMillis = clock.millis();
-        this.standby = new Standby(places, store);
+        this.standby = new Standby(places, clock, store, policy.interval());
         this.isStandingBy = isReplica();
     }
 
@@ -131,7 +131,9 @@ public final class BackgroundBackup implements ContinuousBackup {
         } catch (CancellationException closed) {
             return 0;
         } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
-            report(e);
+            if (!(e instanceof Ownership.Waiting) || isLast || pauseMillis >= WAITING_MILLIS) {
+                report(e);
+            }
             mustResume = true;
             if (e instanceof LogKVException.Locked && follower != null) {
                 isFenced = true;
@@ -159,15 +161,23 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
         ShardRole role = Objects.requireNonNull(places.role());
         BackupFollower current = follower;
-        if (current != null && current.hasLapsed()) {
-            current.fork();
-            mustResume = true;
-        }
         if (role.isBehind()) {
+            caughtUp = null;
             if (current != null && current.isLocal()) {
                 closeFollower(); // a successor needs the lock
             }
+            if (isStandingBy && !isLast) {
+                standby.watch();
+            }
             return true;
+        }
+        long lapses = role.replica().lapses();
+        if (caughtUp == null || caughtUp.lapses() != lapses) {
+            caughtUp = new BackupFollower.CatchUp(clock.millis(), lapses);
+            if (current != null) {
+                current.fork(caughtUp);
+                mustResume = true;
+            }
         }
         if (current == null && !(isLast && isStandingBy)) {
             isStandingBy = !standby.isTurnOf(role.replica());
@@ -207,19 +217,9 @@ public final class BackgroundBackup implements ContinuousBackup {
         try {
             List<StoredBackup> backups = repository.contents().backups();
             ShardRole role = places.role();
-            if (role != null) {
-                // Otherwise frequent takeovers would hide that no replica finishes its upload.
-                startMillis = backups.isEmpty() ? 0 : backups.getLast().knownMillis();
-            }
-            standby.check(repository, isFenced, clock.millis());
-            Head.Claim claim =
-                    Takeover.prepare(
-                            places,
-                            store,
-                            repository,
-                            true,
-                            role == null || !isFenced,
-                            clock.millis());
+            standby.check(repository, isFenced);
+            Ownership.Mode mode = isFenced ? Ownership.Mode.RETURNING : Ownership.Mode.CONTINUOUS;
+            Head.Claim claim = Takeover.prepare(places, store, repository, mode, clock.millis());
             Inheritance inherited = role != null && backups.isEmpty() ? Inheritance.of(role) : null;
             if (inherited != null) {
                 repository.inherit(inherited);
@@ -244,8 +244,8 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     policy.retention(),
                                     policy.logBytesMax(),
                                     policy.interval().toMillis()));
-            if (isReplica()) {
-                begun.fork();
+            if (caughtUp != null) {
+                begun.fork(caughtUp);
                 log(
                         Level.INFO,
                         "this node backs up to %s from now on, and uploads the files that are not there"
@@ -306,19 +306,19 @@ public final class BackgroundBackup implements ContinuousBackup {
     @Override
     public Status status() {
         BackupFollower current = follower;
-        BackupFollower.Reach reach = reach(current);
+        boolean standsBy = isStandingBy;
+        BackupFollower.Reach reach = standsBy ? null : reach(current);
+        boolean isProtected = standsBy && standby.isProtected();
+        long sinceMillis = reach == null ? standby.reachedMillis() : reach.millis();
         return new Status(
-                reach != null,
-                Duration.ofMillis(
-                        Math.max(
-                                0,
-                                clock.millis() - (reach == null ? startMillis : reach.millis()))),
+                reach != null || isProtected,
+                Duration.ofMillis(isProtected ? 0 : Math.max(0, clock.millis() - sinceMillis)),
                 reach == null ? 0 : reach.backup().sequence(),
                 earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
                 failures.get(),
                 Optional.ofNullable(problem),
                 current == null ? Optional.empty() : current.warning(),
-                isStandingBy);
+                standsBy);
     }
 
     @Override

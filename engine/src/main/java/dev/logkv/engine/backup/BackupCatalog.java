@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * returns.
  *
  * <p>A repository without a usable head is read through a {@link HeadlessBackups} that stands in
- * for it, and which the next writer commits. Engine threads only; not thread-safe.
+ * for it, and which the next writer commits. That takes space, so a directory with {@linkplain
+ * #hasFiles a file per backup} is pruned as it is. Engine threads only; not thread-safe.
  */
 final class BackupCatalog {
     private final ObjectStore store;
@@ -33,6 +35,7 @@ final class BackupCatalog {
     /** Null if the last {@link #load} has found a head. */
     private @Nullable HeadlessBackups headless;
 
+    private boolean isLoaded;
     private boolean isWriter;
 
     BackupCatalog(ObjectStore store) {
@@ -41,16 +44,23 @@ final class BackupCatalog {
     }
 
     /**
-     * Reads the newest head, or makes up one. Not for a writer.
+     * Returns the head that was last read or committed, and reads one if there is none.
      *
      * @throws IllegalArgumentException if the key is wrong
      */
-    Head load() throws IOException {
+    Head loaded() throws IOException {
+        return isLoaded ? head() : load();
+    }
+
+    /** Reads the newest head, or makes up one. Not for a writer. */
+    private Head load() throws IOException {
+        isLoaded = false;
         for (int attempt = 0; attempt < HeadChain.ATTEMPTS_MAX; attempt++) {
             LogKVException.Corruption corruption = null;
             try {
                 if (chain.load()) {
                     headless = null;
+                    isLoaded = true;
                     return chain.head();
                 }
             } catch (LogKVException.Corruption e) {
@@ -60,6 +70,7 @@ final class BackupCatalog {
             // A listing need not be atomic, so a head counts as lost only at the third attempt.
             if (found != null && (found.loss() == null || corruption != null || attempt >= 2)) {
                 headless = found;
+                isLoaded = true;
                 return found.head();
             }
         }
@@ -71,13 +82,33 @@ final class BackupCatalog {
         return headless == null ? null : headless.loss();
     }
 
+    /** Returns whether this is a directory with a file per backup, and without a head. */
+    boolean hasFiles() {
+        return headless != null && headless.hasFiles() && store.isLocal();
+    }
+
+    /** Returns the time of the newest backup without reading the others; 0 if it is unknown. */
+    long newestMillis() throws IOException {
+        Head head = loaded();
+        if (head.growth().length > 0) {
+            return BackupFormat.madeMillis(head.growth());
+        }
+        var newest = new RepositoryListing.Builder();
+        if (!head.backups().isEmpty()) {
+            fetch(name(head.backups().lastEntry()), newest).run();
+        }
+        return newest.build().backups().stream()
+                .mapToLong(StoredBackup::madeMillis)
+                .max()
+                .orElse(0);
+    }
+
     private Head head() {
         return headless == null ? chain.head() : headless.head();
     }
 
-    /** Returns the number of the head that was last read or committed; 0 for none. */
-    long headNumber() {
-        return chain.number();
+    HeadChain chain() {
+        return chain;
     }
 
     /**
@@ -103,7 +134,7 @@ final class BackupCatalog {
     }
 
     private RepositoryListing listing() throws IOException {
-        Set<String> names = objects();
+        Set<String> names = chunks();
         decoded.keySet().retainAll(names);
         var listing = new RepositoryListing.Builder();
         try (Transfers transfers = store.transfers(Progress.none())) {
@@ -153,7 +184,7 @@ final class BackupCatalog {
             if (attempt == HeadChain.ATTEMPTS_MAX) {
                 throw new IOException("its head changes faster than it can be taken over");
             }
-            Head found = load();
+            Head found = attempt == 0 ? loaded() : load();
             Head next = claim.apply(found).claimed();
             HeadlessBackups former = headless;
             if (former != null) {
@@ -177,6 +208,10 @@ final class BackupCatalog {
 
     /** Adds a backup, or replaces the log, time and feeds of the one with its number. */
     void put(StoredBackup backup) throws IOException {
+        if (hasFiles()) {
+            store.storage().put(backup.name(), BackupFormat.toBytes(backup));
+            return;
+        }
         Head head = chain.head();
         long newest = head.backups().isEmpty() ? 0 : head.backups().lastKey();
         if (backup.number() == newest) {
@@ -219,6 +254,10 @@ final class BackupCatalog {
     }
 
     void remove(List<Long> numbers) throws IOException {
+        if (hasFiles()) {
+            store.storage().delete(numbers.stream().map(RepositoryFiles::backupName).toList());
+            return;
+        }
         Head head = chain.head();
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
         assert !numbers.contains(backups.lastKey()) : "the growth belongs to the newest backup";
@@ -262,18 +301,14 @@ final class BackupCatalog {
         chain.confirm();
     }
 
-    /** See {@link HeadChain#losses}. */
-    int headLosses() {
-        return chain.losses();
+    /** Returns the objects that the catalog itself needs. */
+    Stream<String> objects() {
+        return hasFiles()
+                ? head().backups().keySet().stream().map(RepositoryFiles::backupName)
+                : chunks().stream();
     }
 
-    /** See {@link HeadChain#forgetBefore}. */
-    void forgetHeadsBefore(long number) {
-        chain.forgetBefore(number);
-    }
-
-    /** Returns the chunks that the catalog itself needs. */
-    Set<String> objects() {
+    private Set<String> chunks() {
         return head().backups().entrySet().stream()
                 .map(BackupCatalog::name)
                 .collect(Collectors.toCollection(TreeSet::new));

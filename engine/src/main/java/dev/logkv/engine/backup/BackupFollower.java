@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +62,13 @@ final class BackupFollower implements AutoCloseable {
      */
     record Reach(StoredBackup backup, long millis) {}
 
+    /**
+     * When a replica has last caught up.
+     *
+     * @param lapses see {@link dev.logkv.ContinuousBackup.Replica#lapses}
+     */
+    record CatchUp(long millis, long lapses) {}
+
     private final RepositoryPaths places;
     private final InstantSource clock;
     private final Path store;
@@ -95,10 +102,12 @@ final class BackupFollower implements AutoCloseable {
     private long backedUpSequence = -1;
     private long backedUpLogBytes;
     private boolean lacksObjects;
-    private boolean mustFork;
-    private long lapses;
     private int auditedLosses;
     private volatile @Nullable String olderLoss;
+    private long lapses;
+
+    /** Present while the next commit must start a timeline; see {@link #fork}. */
+    private OptionalLong forkMillis = OptionalLong.empty();
 
     /**
      * Claims a repository that has admitted the store, and places a hold on the store's log.
@@ -140,7 +149,7 @@ final class BackupFollower implements AutoCloseable {
         boolean isDue = now >= dueMillis;
         boolean isExtended = extend(isLast);
         // What has deleted the head may have deleted more.
-        boolean mustAudit = repository.headLosses() != auditedLosses;
+        boolean mustAudit = repository.catalog().chain().losses() != auditedLosses;
         if (isExtended && !mustAudit && (isLast || !(isDue || (!isBackupOwed && hasLongLog())))) {
             return;
         }
@@ -203,15 +212,17 @@ final class BackupFollower implements AutoCloseable {
      * Makes the next {@link #resume} start a timeline. A replica that has been behind has applied
      * writes long after they were made, so the times in between must not be restored from its log.
      */
-    void fork() {
-        mustFork = true;
-        lapses = Objects.requireNonNull(places.role()).replica().lapses();
+    void fork(CatchUp since) {
+        forkMillis = OptionalLong.of(since.millis);
+        lapses = since.lapses;
     }
 
-    /** Returns whether the store is a replica that is behind, or has been since the last fork. */
-    boolean hasLapsed() {
+    /** Ends the round if a replica is behind, or has been since the last fork. */
+    private void checkCurrent() {
         ShardRole role = places.role();
-        return role != null && (role.isBehind() || role.replica().lapses() != lapses);
+        if (role != null && (role.isBehind() || role.replica().lapses() != lapses)) {
+            throw new CancellationException(); // the caller forks first
+        }
     }
 
     /** Returns whether the repository is a directory, which this follower has locked. */
@@ -248,12 +259,9 @@ final class BackupFollower implements AutoCloseable {
     void resume() throws IOException {
         closeTail();
         RepositoryListing contents = repository.reload();
-        Admission.Admitted admitted = Admission.of(places, store, contents, clock.millis());
+        Ownership.Admitted admitted =
+                Takeover.admit(places, store, contents, clock.millis(), forkMillis);
         StoredBackup previous = admitted.previous();
-        Lineage lineage =
-                mustFork
-                        ? admitted.lineage().forked(contents, currentMillis())
-                        : admitted.lineage();
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
@@ -266,9 +274,10 @@ final class BackupFollower implements AutoCloseable {
                                 places.fileSystem(),
                                 store,
                                 repository,
-                                reach != null && !mustFork
+                                reach != null && forkMillis.isEmpty()
                                         ? previous
-                                        : previous.asExtra(contents.nextNumber(), lineage));
+                                        : previous.asExtra(
+                                                contents.nextNumber(), admitted.lineage()));
             } catch (LogKVException.Corruption unreadable) {
                 // A new backup will show whether this is more than a gap.
             }
@@ -282,16 +291,15 @@ final class BackupFollower implements AutoCloseable {
      * @return false if that takes a new backup
      */
     boolean extend(boolean isLast) throws IOException {
-        if (places.role() == null && repository.objects().isLocal()) {
-            Takeover.checkNoCluster(places);
+        // A cluster cannot claim a locked directory, so its standalone writer must look for one.
+        if (places.role() == null && isLocal() && places.hasCluster()) {
+            throw Ownership.ofCluster(places.site().text());
         }
         LogTail present = tail;
         if (present == null) {
             return false;
         }
-        if (hasLapsed()) {
-            throw new CancellationException(); // the caller forks first
-        }
+        checkCurrent();
         long before = present.newBytes();
         long began = currentMillis();
         StoredBackup longer;
@@ -323,9 +331,10 @@ final class BackupFollower implements AutoCloseable {
         }
         if (hold.bytes() == 0) {
             // The store was replaced by a copy, or by an unrelated store that must not be modified.
-            Admission.of(places, store, repository.contents(), clock.millis());
+            Takeover.admit(places, store, repository.contents(), clock.millis(), forkMillis);
             hold.begin(schedule.heldBytes, clock.millis());
         }
+        checkCurrent();
         boolean rereads = isDue && repository.objects().isLocal();
         BackupWriter.Written written =
                 BackupWriter.backUp(
@@ -334,12 +343,11 @@ final class BackupFollower implements AutoCloseable {
                         repository,
                         currentMillis(),
                         !isDue,
-                        mustFork,
+                        forkMillis,
                         () -> isSameStore() && !rereads ? compared : List.of(),
                         copying(listener));
         closeTail();
         compared = written.backup().files();
-        warnings().addAll(written.warnings());
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
@@ -390,7 +398,7 @@ final class BackupFollower implements AutoCloseable {
         if (repository.objects().isLocal()) {
             repository.objects().refresh(Progress.none());
         }
-        auditedLosses = repository.headLosses();
+        auditedLosses = repository.catalog().chain().losses();
         long missing = repository.countMissing();
         lacksObjects = !repository.objects().hasAll(repository.contents().backups().getLast());
         if (lacksObjects) {
@@ -425,7 +433,7 @@ final class BackupFollower implements AutoCloseable {
                     if (!extend(false)
                             && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
                         beatMillis = clock.millis();
-                        repository.beat();
+                        repository.catalog().beat();
                     }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
@@ -436,7 +444,7 @@ final class BackupFollower implements AutoCloseable {
 
     private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
         reach = new Reach(made, completeMillis);
-        mustFork = false;
+        forkMillis = OptionalLong.empty();
         if (made.end().segment() != heldSegment) {
             hold.release(made, clock.millis());
             heldSegment = made.end().segment();
@@ -454,14 +462,7 @@ final class BackupFollower implements AutoCloseable {
 
     /** Describes the {@link #latest} backup. */
     Backup.Created created() {
-        StoredBackup made = latest();
-        return new Backup.Created(
-                made.number(),
-                made.sequence(),
-                Instant.ofEpochMilli(made.lastMillis()),
-                newBytes,
-                sharedBytes,
-                duration);
+        return Reports.created(latest(), newBytes, sharedBytes, duration);
     }
 
     private void closeTail() throws IOException {

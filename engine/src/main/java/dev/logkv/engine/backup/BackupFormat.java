@@ -118,6 +118,11 @@ final class BackupFormat {
         return bytes;
     }
 
+    /** Returns the time in the result of {@link #growthBytes}. */
+    static long madeMillis(byte[] growth) {
+        return buffer(growth, 0, growth.length).getLong();
+    }
+
     /** Applies the result of {@link #growthBytes} to an earlier state of the backup. */
     static StoredBackup withGrowth(StoredBackup backup, byte[] growth) {
         ByteBuffer in = buffer(growth, 0, growth.length);

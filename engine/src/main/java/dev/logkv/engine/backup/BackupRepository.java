@@ -1,12 +1,12 @@
 package dev.logkv.engine.backup;
 
+import static dev.logkv.engine.backup.Ownership.Mode.MANUAL;
+
 import dev.logkv.Backup;
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
-import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.admin.CallerProgress;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
@@ -17,18 +17,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Backs the public {@link Backup} class: the operations on one backup repository. File I/O runs on
@@ -51,15 +49,9 @@ public final class BackupRepository {
     private static final String FOLLOW = "follow a store in";
     private static final String LIST = "list the backups in";
 
-    private final Scheduler scheduler;
     private final InstantSource clock;
-    private final RandomGenerator random;
     private final RepositoryPaths places;
-
-    /** Whether the object store has answered a read of this handle, or of a related one. */
-    private final AtomicBoolean hasAnswered;
-
-    private final Restorer.@Nullable LossLimit lossLimit;
+    private final Restorer restorer;
 
     /**
      * Creates a handle on a repository.
@@ -75,12 +67,7 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             Path path) {
-        this(
-                scheduler,
-                clock,
-                random,
-                new RepositoryPaths(
-                        fileSystem, scheduler, new RepositorySite.Local(path), null, false, null));
+        this(fileSystem, scheduler, clock, random, new RepositorySite.Local(path));
     }
 
     /**
@@ -92,60 +79,41 @@ public final class BackupRepository {
             InstantSource clock,
             RandomGenerator random,
             BackupStorage storage) {
+        this(fileSystem, scheduler, clock, random, new RepositorySite.Remote(storage));
+    }
+
+    private BackupRepository(
+            FileSystem fileSystem,
+            Scheduler scheduler,
+            InstantSource clock,
+            RandomGenerator random,
+            RepositorySite site) {
         this(
-                scheduler,
                 clock,
-                random,
-                new RepositoryPaths(
-                        fileSystem,
-                        scheduler,
-                        new RepositorySite.Remote(storage),
-                        null,
-                        false,
-                        null));
+                new RepositoryPaths(fileSystem, scheduler, site, null, false, null),
+                new Restorer(clock, random));
     }
 
-    private BackupRepository(
-            Scheduler scheduler,
-            InstantSource clock,
-            RandomGenerator random,
-            RepositoryPaths places) {
-        this(scheduler, clock, random, places, new AtomicBoolean(), null);
-    }
-
-    private BackupRepository(
-            Scheduler scheduler,
-            InstantSource clock,
-            RandomGenerator random,
-            RepositoryPaths places,
-            AtomicBoolean hasAnswered,
-            Restorer.@Nullable LossLimit lossLimit) {
-        this.hasAnswered = hasAnswered;
-        this.lossLimit = lossLimit;
-        this.scheduler = scheduler;
+    private BackupRepository(InstantSource clock, RepositoryPaths places, Restorer restorer) {
         this.clock = clock;
-        this.random = random;
         this.places = places;
+        this.restorer = restorer;
     }
 
     /** Returns a repository on the real file system. */
     public static BackupRepository real(Path path) {
-        return new BackupRepository(
-                new DiskFileSystem(),
-                new ThreadScheduler("logkv-backup-"),
-                InstantSource.system(),
-                new SecureRandom(),
-                path);
+        return real(new RepositorySite.Local(path));
     }
 
     /** Returns a repository in an object store, for stores on the real file system. */
     public static BackupRepository real(BackupStorage storage) {
+        return real(new RepositorySite.Remote(storage));
+    }
+
+    private static BackupRepository real(RepositorySite site) {
+        var scheduler = new ThreadScheduler("logkv-backup-");
         return new BackupRepository(
-                new DiskFileSystem(),
-                new ThreadScheduler("logkv-backup-"),
-                InstantSource.system(),
-                new SecureRandom(),
-                storage);
+                new DiskFileSystem(), scheduler, InstantSource.system(), new SecureRandom(), site);
     }
 
     /** See {@link Backup#adopting}. */
@@ -181,22 +149,16 @@ public final class BackupRepository {
 
     /** See {@link Backup#allowingLoss}. */
     public BackupRepository allowingLoss(Duration most, Consumer<String> warnings) {
-        return new BackupRepository(
-                scheduler,
-                clock,
-                random,
-                places,
-                hasAnswered,
-                new Restorer.LossLimit(most, warnings));
+        return new BackupRepository(clock, places, restorer.allowingLoss(most, warnings));
     }
 
     /** See {@link Backup#leader}. */
     public Optional<ContinuousBackup.Leader> leader() {
-        return read(LIST, ProgressListener.NONE, (from, _) -> from.lastLeader());
+        return inspect((from, _) -> from.lastLeader());
     }
 
     private BackupRepository with(RepositoryPaths others) {
-        return new BackupRepository(scheduler, clock, random, others, hasAnswered, lossLimit);
+        return new BackupRepository(clock, others, restorer);
     }
 
     /** See {@link Backup#location}. */
@@ -206,11 +168,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#shards}. */
     public List<Integer> shards() {
-        return read(
-                        LIST,
-                        ProgressListener.NONE,
-                        (from, _) -> from.site().shardNames(places.fileSystem()))
-                .stream()
+        return inspect((from, _) -> from.site().shardNames(places.fileSystem())).stream()
                 .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
                 .map(Integer::valueOf)
                 .sorted()
@@ -219,9 +177,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#isEmpty}. */
     public boolean isEmpty() {
-        return read(
-                LIST,
-                ProgressListener.NONE,
+        return inspect(
                 (from, _) -> {
                     try (Repository repository = from.openIfPresent(false)) {
                         return repository == null || repository.contents().isEmpty();
@@ -232,7 +188,7 @@ public final class BackupRepository {
     /** Checks that an {@linkplain #isEmpty empty} repository is new, and not out of reach. */
     public void checkUnused() {
         if (places.site() instanceof RepositorySite.Local(Path path)
-                && !call(LIST, ProgressListener.NONE, _ -> places.fileSystem().isDirectory(path))) {
+                && !call(LIST, _ -> places.fileSystem().isDirectory(path))) {
             throw new IllegalArgumentException(
                     "the backup directory %s is missing or inaccessible. Mount it, or create it before the first start"
                             .formatted(path));
@@ -244,13 +200,13 @@ public final class BackupRepository {
 
     /** Returns whether a directory has a store, other than an interrupted restore. */
     public boolean hasStore(Path store) {
-        return call("restore from", ProgressListener.NONE, _ -> places.hasStore(store));
+        return call("restore from", _ -> places.hasStore(store));
     }
 
     /** See {@link Backup#start}. */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
         BackgroundBackup backup = unstarted(store, policy);
-        scheduler.detach("continuous", backup::run);
+        places.scheduler().detach("continuous", backup::run);
         return backup;
     }
 
@@ -258,7 +214,6 @@ public final class BackupRepository {
     public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy) {
         return call(
                 FOLLOW,
-                ProgressListener.NONE,
                 _ -> {
                     places.checkSource(store);
                     return new BackgroundBackup(places, clock, store, policy);
@@ -269,7 +224,8 @@ public final class BackupRepository {
     public Backup.Created create(Path store, ProgressListener listener) {
         List<String> warnings = new ArrayList<>();
         Backup.Created made =
-                call("make a backup in", listener, told -> createLocked(store, warnings, told));
+                places.call(
+                        "make a backup in", listener, told -> createLocked(store, warnings, told));
         log(warnings);
         return made;
     }
@@ -278,7 +234,6 @@ public final class BackupRepository {
     public void keepLog(Path store, long bytes) {
         call(
                 "keep the log for",
-                ProgressListener.NONE,
                 _ -> {
                     places.checkSource(store);
                     if (bytes > 0) {
@@ -298,12 +253,11 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        BackupFollower follower =
-                call(FOLLOW, ProgressListener.NONE, _ -> follower(store, every, keep));
+        BackupFollower follower = call(FOLLOW, _ -> follower(store, every, keep));
         try {
             while (true) {
                 Backup.Created made =
-                        call(
+                        places.call(
                                 FOLLOW,
                                 listener,
                                 told -> {
@@ -314,16 +268,15 @@ public final class BackupRepository {
                 if (!shouldContinue.test(made)) {
                     if (places.site() instanceof RepositorySite.Remote) {
                         // It has not been told of the latest idle time.
-                        call(FOLLOW, listener, _ -> follower.extend(true));
+                        places.call(FOLLOW, listener, _ -> follower.extend(true));
                     }
                     return;
                 }
-                scheduler.pause(TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS));
+                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS));
             }
         } finally {
             call(
                     FOLLOW,
-                    ProgressListener.NONE,
                     _ -> {
                         follower.close();
                         return store;
@@ -341,7 +294,7 @@ public final class BackupRepository {
                     clock,
                     store,
                     repository,
-                    Takeover.prepare(places, store, repository, false, true, clock.millis()),
+                    Takeover.prepare(places, store, repository, MANUAL, clock.millis()),
                     new BackupFollower.Schedule(every, keep, null, heldBytes, ROUND_MILLIS));
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
@@ -354,39 +307,29 @@ public final class BackupRepository {
         long began = System.nanoTime();
         places.checkSource(store);
         try (Repository repository = places.openLocked()) { // first, so no backup can be newer
-            repository.claim(
-                    Takeover.prepare(places, store, repository, false, true, clock.millis()));
+            repository.claim(Takeover.prepare(places, store, repository, MANUAL, clock.millis()));
             if (repository.isSlowToList()) {
                 // A single backup has no later one that would replace missing objects.
                 repository.objects().refresh(Progress.none());
             }
-            return create(store, repository, began, warnings, listener);
+            long now = clock.millis();
+            BackupWriter.Written written =
+                    BackupWriter.backUp(
+                            places,
+                            store,
+                            repository,
+                            now,
+                            false,
+                            OptionalLong.empty(),
+                            List::of,
+                            listener);
+            Sweep.unneeded(repository);
+            warnings.addAll(repository.objects().warnings);
+            release(places.hold(store), written.backup(), now);
+            Duration took = Duration.ofNanos(System.nanoTime() - began);
+            return Reports.created(
+                    written.backup(), written.newBytes(), written.sharedBytes(), took);
         }
-    }
-
-    private Backup.Created create(
-            Path store,
-            Repository repository,
-            long began,
-            List<String> warnings,
-            ProgressListener listener)
-            throws IOException {
-        long madeMillis = clock.millis();
-        BackupWriter.Written written =
-                BackupWriter.backUp(
-                        places, store, repository, madeMillis, false, false, List::of, listener);
-        StoredBackup made = written.backup();
-        warnings.addAll(written.warnings());
-        Sweep.unneeded(repository);
-        warnings.addAll(repository.objects().warnings);
-        release(places.hold(store), made, madeMillis);
-        return new Backup.Created(
-                made.number(),
-                made.sequence(),
-                Instant.ofEpochMilli(made.lastMillis()),
-                written.newBytes(),
-                written.sharedBytes(),
-                Duration.ofNanos(System.nanoTime() - began));
     }
 
     private static void release(LogHold hold, StoredBackup made, long nowMillis) {
@@ -399,9 +342,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
-        return read(
-                LIST,
-                ProgressListener.NONE,
+        return inspect(
                 (from, _) -> {
                     try (Repository repository = from.open()) {
                         return Reports.listing(repository.contents());
@@ -411,7 +352,8 @@ public final class BackupRepository {
 
     /** See {@link Backup#verify}. */
     public Backup.Verified verify(ProgressListener listener) {
-        return read(
+        return restorer.read(
+                places,
                 "verify the backups in",
                 listener,
                 (from, told) -> {
@@ -434,13 +376,10 @@ public final class BackupRepository {
         checkKeep(keep);
         return call(
                 "delete backups in",
-                ProgressListener.NONE,
                 _ -> {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
-                        repository.intactHead(); // only a store's backup can show what is still
-                        // needed
-                        repository.claim(found -> found);
+                        repository.claimToPrune();
                         Backup.Pruned pruned =
                                 Sweep.prune(repository, keep, Long.MAX_VALUE)
                                         .finish(Progress.none());
@@ -468,65 +407,15 @@ public final class BackupRepository {
     /** See {@link Backup#inLine}. */
     public Backup.Restored restore(
             Path target, RestorePoint point, int line, ProgressListener listener) {
-        List<String> losses = new ArrayList<>();
-        Restorer.LossLimit limit =
-                lossLimit == null ? null : new Restorer.LossLimit(lossLimit.most(), losses::add);
-        Backup.Restored restored =
-                read(
-                        "restore from",
-                        listener,
-                        (from, told) ->
-                                new Restorer(from, clock, random, target, limit, told)
-                                        .restore(point, line));
-        if (lossLimit != null) {
-            losses.forEach(lossLimit.warnings());
-        }
-        return restored;
+        return restorer.restore(places, target, point, line, listener);
     }
 
-    private interface Reading<T> {
-        T run(RepositoryPaths from, ProgressListener listener) throws IOException;
+    private <T> T inspect(Restorer.Reading<T> work) {
+        return restorer.read(places, LIST, ProgressListener.NONE, work);
     }
 
-    /** Runs work that changes no backup, and that outlasts an outage of the object store. */
-    private <T> T read(String name, ProgressListener listener, Reading<T> work) {
-        var isAborted = new AtomicBoolean();
-        RepositoryPaths patient =
-                places.through(
-                        storage ->
-                                new PatientStorage(
-                                        storage, scheduler, hasAnswered, isAborted::get));
-        ProgressListener watched =
-                (done, total) -> {
-                    try {
-                        listener.progress(done, total);
-                    } catch (RuntimeException | Error e) {
-                        isAborted.set(true);
-                        throw e;
-                    }
-                };
-        return call(name, watched, told -> work.run(patient, told));
-    }
-
-    private interface Work<T> {
-        T run(ProgressListener listener) throws IOException;
-    }
-
-    private <T> T call(String name, ProgressListener listener, Work<T> work) {
-        CallerProgress progress = new CallerProgress(listener);
-        try {
-            return progress.await(scheduler, "backup", () -> work.run(progress));
-        } catch (IOException e) {
-            Object reason =
-                    e instanceof ObjectStore.Failure || e instanceof BackupStorage.Unavailable
-                            ? e.getMessage()
-                            : e;
-            throw new LogKVException.Io("cannot " + name + " " + location() + ": " + reason, e);
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+    private <T> T call(String name, RepositoryPaths.Work<T> work) {
+        return places.call(name, ProgressListener.NONE, work);
     }
 
     /** Logs and clears the warnings. Runs on the caller's thread, because a logger is user code. */

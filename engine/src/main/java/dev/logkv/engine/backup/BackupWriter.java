@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -49,9 +50,8 @@ final class BackupWriter {
      * The result of a backup.
      *
      * @param newBytes the bytes added to the repository or rewritten
-     * @param warnings messages for the caller's thread to log
      */
-    record Written(StoredBackup backup, long newBytes, List<String> warnings) {
+    record Written(StoredBackup backup, long newBytes) {
 
         /**
          * Clamped to 0, because new bytes include log segments that were copied and then omitted.
@@ -78,11 +78,11 @@ final class BackupWriter {
      * one, unless the disk is full: the store or other programs may need the space.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
-     * @param forks whether to start a timeline even if the store continues one
+     * @param caughtUpMillis see {@link Ownership#admit}
      * @param unchanged called once the state is open; returns files that are known to equal those
      *     of the store
      * @param listener may extend the previous backup meanwhile
-     * @throws IllegalArgumentException if the store is not {@linkplain Admission admitted}
+     * @throws IllegalArgumentException if the store is not admitted
      */
     static Written backUp(
             RepositoryPaths places,
@@ -90,17 +90,18 @@ final class BackupWriter {
             Repository repository,
             long nowMillis,
             boolean isExtra,
-            boolean forks,
+            OptionalLong caughtUpMillis,
             Supplier<List<StoredFile>> unchanged,
             ProgressListener listener)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
             RepositoryListing contents = repository.contents();
-            Admission.Admitted admitted = new Admission(places, store, state, contents).decide();
+            Ownership.Admitted admitted =
+                    Takeover.facts(places, store, state, contents).admit(caughtUpMillis);
             List<String> warnings = new ArrayList<>();
             Consumer<LogKVException.Corruption> gaps =
                     cause -> warnings.add(GAP + cause.getMessage());
-            if (admitted.isNewCopy(contents)) {
+            if (admitted.isNewCopy()) {
                 warnings.add(admitted.lineage().location().text() + NEW_COPY);
             }
             contents =
@@ -126,18 +127,16 @@ final class BackupWriter {
                             state.version(),
                             writer.takeFiles(unchanged.get()),
                             writer.takeLog(gaps),
-                            forks && admitted.previous() != null
-                                    ? admitted.lineage().forked(contents, nowMillis)
-                                    : admitted.lineage(),
+                            admitted.lineage(),
                             isExtra,
                             places.feeds(store));
             state.checkNotRecycled();
             backup = caughtUp(backup, repository.contents());
             repository.commit(backup);
-            return new Written(backup, writer.fileBytes + writer.logs.newBytes(), warnings);
+            repository.objects().warnings.addAll(warnings);
+            return new Written(backup, writer.fileBytes + writer.logs.newBytes());
         } catch (IOException e) {
             if (FullDevice.isReasonOf(e)) {
-
                 Cleanup.after(e, () -> Sweep.unneeded(repository));
             }
             throw e;

@@ -34,7 +34,7 @@ final class BeforeLoad {
             StoredState state,
             Repository repository,
             RepositoryListing contents,
-            Admission.Admitted admitted,
+            Ownership.Admitted admitted,
             long nowMillis,
             Consumer<LogKVException.Corruption> gaps)
             throws IOException {

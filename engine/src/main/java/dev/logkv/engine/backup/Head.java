@@ -5,7 +5,6 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.NumberedName;
-import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -62,10 +61,6 @@ record Head(
 
     /** Identifies a store among its restored and repaired copies. */
     record Owner(UUID storeId, UUID branch) {
-        static Owner of(StoredState state) {
-            return new Owner(state.storeId(), state.branch());
-        }
-
         long restoredMillis() {
             return StoreIds.restoredMillis(branch).orElse(0);
         }
@@ -104,9 +99,14 @@ record Head(
         return leader().map(Leader::cluster);
     }
 
+    /** Returns whether a cluster has written last. */
+    boolean isOf(UUID cluster) {
+        return cluster().equals(Optional.of(cluster));
+    }
+
     /** Returns the node of a cluster that backs the shard up, or null if none is recorded. */
     @Nullable UUID node(UUID cluster) {
-        return owner != null && cluster().equals(Optional.of(cluster)) ? owner.storeId : null;
+        return owner != null && isOf(cluster) ? owner.storeId : null;
     }
 
     Head ledBy(Leader leader, @Nullable UUID node) {

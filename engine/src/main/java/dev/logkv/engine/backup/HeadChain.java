@@ -4,6 +4,7 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyException;
 import java.util.Arrays;
@@ -65,6 +66,7 @@ final class HeadChain {
     private boolean isFenced;
     private long hinted;
     private int losses;
+    private @Nullable UUID author;
 
     /** The next head that this writer deletes. A sweep deletes those that others have left. */
     private long oldest;
@@ -82,6 +84,11 @@ final class HeadChain {
     /** Returns the number of that head, or 0. */
     long number() {
         return current.number;
+    }
+
+    /** Returns the writer of the head that was last read. Each claim has another id. */
+    @Nullable UUID author() {
+        return author;
     }
 
     /** Returns how often this writer has found its head missing. */
@@ -142,7 +149,10 @@ final class HeadChain {
             throw objects.keyMismatch();
         }
         try {
-            return Head.read(objects.unseal(Head.name(number), stored), number);
+            byte[] bytes = objects.unseal(Head.name(number), stored);
+            Head head = Head.read(bytes, number);
+            author = Envelope.storeId(MemorySegment.ofArray(bytes));
+            return head;
         } catch (KeyException e) {
             throw new IllegalArgumentException(
                     "wrong key for %s: %s".formatted(storage.location(), e.getMessage()), e);

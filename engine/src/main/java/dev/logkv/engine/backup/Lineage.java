@@ -3,7 +3,7 @@ package dev.logkv.engine.backup;
 import java.util.List;
 
 /**
- * How a backup relates to the earlier ones in its repository, as decided by {@link Admission}.
+ * How a backup relates to the earlier ones in its repository, as decided by {@link Ownership}.
  *
  * @param location the store's location
  * @param series the number of the first backup of its {@link Series}; 0 in format version 1
@@ -25,27 +25,13 @@ record Lineage(
     static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false);
 
     /**
-     * Returns this lineage for the next backup of a repository, which starts a timeline at a time.
-     */
-    Lineage forked(RepositoryListing contents, long millis) {
-        return new Lineage(
-                location,
-                series,
-                isAdopting,
-                new Fork(contents.nextNumber(), millis, true),
-                contents.nextLine(),
-                isHostFixed);
-    }
-
-    /**
      * The start of a timeline.
      *
      * @param number the number of its first backup; 0 if that has format version 1
-     * @param millis the time of the restore, or that at which a replica had caught up, if known;
+     * @param millis the time of the restore, or that from which a replica's log counts, if known;
      *     otherwise the end time of the earlier backups, or {@link Long#MIN_VALUE} if there were
      *     none
-     * @param isExact whether {@code millis} is the time of the restore, or that at which a replica
-     *     had caught up
+     * @param isExact whether {@code millis} is known
      */
     record Fork(long number, long millis, boolean isExact) {
 

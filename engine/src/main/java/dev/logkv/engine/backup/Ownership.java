@@ -3,169 +3,222 @@ package dev.logkv.engine.backup;
 import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.version.StoreIds;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a store may become the writer of a repository. It is a function of the facts that
- * {@link Takeover} collects; the rules are in docs/format/backup.md. {@link Admission} then decides
- * which series the store's backups belong to.
+ * Decides whether a store may write to a repository, and which {@link Series} and {@link Timeline}
+ * its backups belong to. It is a pure function of the facts that {@link Takeover} collects; the
+ * rules are in docs/format/backup.md.
  *
- * @param location the repository's path or URL; for a shard, that of the whole cluster's
- * @param adopts whether an operator has declared this store to be the right one
- * @param seen the head when the facts were collected
- * @param own the repository's backups
- * @param firstShard the last writer of shard 0 of a cluster in this place; null if there is none
+ * @param repository its path or URL; for a shard, that of the whole cluster's
+ * @param adopts whether the store's series includes all earlier backups
+ * @param continuity by number, for the store's newest backup in each series
+ * @param others the other stores that are still at the locations of series
  */
 record Ownership(
-        String location,
-        Head.Owner store,
-        Role role,
+        String repository,
+        RepositoryListing contents,
+        Store store,
+        boolean isReplica,
         boolean adopts,
-        Head seen,
-        Standing own,
-        @Nullable Leader firstShard)
-        implements Head.Claim {
+        Map<Long, Continuity> continuity,
+        Map<Location, Store> others) {
 
     /** How far the clocks of two machines may differ, in milliseconds. */
     private static final long SKEW_MILLIS = 2_000;
 
+    private static final String ADOPT = "back it up once with --adopt (Backup.adopting)";
+
+    /** A store, with the time of its last write. */
+    record Store(Head.Owner id, Location location, long nextSequence, long lastMillis) {
+
+        static Store of(StoredBackup backup) {
+            return new Store(
+                    backup.owner(),
+                    backup.lineage().location(),
+                    backup.sequence() + 1,
+                    backup.lastMillis());
+        }
+
+        boolean isRelated(@Nullable Store other) {
+            return other != null && StoreIds.areRelated(other.id.storeId(), id.storeId());
+        }
+
+        /** A successor is a restored store whose original has not been written to since. */
+        boolean succeeds(Store original) {
+            return !original.id.branch().equals(id.branch())
+                    && original.lastMillis
+                            <= StoreIds.restoredMillis(id.branch()).orElse(Long.MIN_VALUE);
+        }
+
+        boolean isCopyOf(@Nullable Store original) {
+            return original != null && isRelated(original) && !succeeds(original);
+        }
+    }
+
+    /** Why a store claims a repository. */
+    enum Mode {
+        /** A backup by a command or a call, which leaves a repository without an owner so. */
+        MANUAL,
+        CONTINUOUS,
+        /**
+         * A continuous backup that was fenced off. It displaces no owner, or two would alternate.
+         */
+        RETURNING
+    }
+
     /** The kind of writer. */
     sealed interface Role {}
 
-    /** A backup by a command or a call, which leaves a repository without an owner so. */
-    record Manual() implements Role {}
-
-    /** The continuous backup of a standalone store, which becomes the owner. */
-    record Standalone(Path directory, Location place) implements Role {}
+    /** A store outside a cluster, and whether a cluster has backups in this place. */
+    record Standalone(Mode mode, boolean hasCluster) implements Role {}
 
     /**
-     * The continuous backup of a replica. The head of shard 0 says which cluster owns the backups,
-     * and the other shards follow it.
+     * A replica. The head of shard 0 says which cluster owns the backups, and the other shards
+     * follow it.
      *
-     * @param founder the backups above the shards', from before the store became a cluster; null if
-     *     there are none, or if the shard has its own
+     * @param adopts whether an operator has declared this cluster to be the right one
+     * @param seen the head when the facts were collected
+     * @param firstShard the last writer of shard 0; null if there is none, and for that shard
+     * @param founder the facts of the backups above the shards', from before the store became a
+     *     cluster; null if there are none, or if they no longer matter
      */
-    record Replica(Leader identity, @Nullable UUID node, @Nullable Standing founder)
+    record Replica(
+            Leader identity,
+            @Nullable UUID node,
+            boolean adopts,
+            Head seen,
+            @Nullable Leader firstShard,
+            @Nullable Ownership founder)
             implements Role {
+
         boolean isPeer(Leader other) {
             return other.cluster().equals(identity.cluster());
         }
+    }
 
-        boolean owns(Head head) {
-            return head.leader().filter(this::isPeer).isPresent();
+    /** The refusal of a shard until shard 0 has decided for its cluster. */
+    static final class Waiting extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        Waiting() {
+            super("waiting for shard 0 to take the repository over from another cluster or store");
         }
     }
 
     /**
-     * Backups, oldest first, and the store's relation to them.
+     * The place of a store's next backup.
      *
-     * @param isContinued whether the store's log continues the newest
+     * @param previous the backup whose log it continues, or null
+     * @param isNewCopy whether it starts a series alongside existing ones
      */
-    record Standing(List<StoredBackup> backups, boolean isContinued) {}
+    record Admitted(Lineage lineage, @Nullable StoredBackup previous, boolean isNewCopy) {}
 
-    @Override
-    public Head apply(Head found) {
-        if (role instanceof Replica replica) {
-            return claim(replica, found);
-        }
-        // A restore prefers a cluster's backups, so those of a store beside them would be ignored.
-        if (firstShard != null || found.leader().isPresent()) {
-            throw ofCluster(location);
-        }
-        if (!adopts && !found.backups().isEmpty()) {
-            if (role instanceof Standalone standalone) {
-                checkNewest(standalone);
-            }
-            checkOwner(found.owner());
-        }
-        return role instanceof Standalone || found.owner() != null ? found.ownedBy(store) : found;
+    /**
+     * Returns the head with which the store replaces another.
+     *
+     * @throws IllegalArgumentException if the store is refused
+     * @throws LogKVException.Locked if another writer has come later
+     */
+    Head claim(Role role, Head found) {
+        return switch (role) {
+            case Standalone standalone -> claimAlone(standalone, found);
+            case Replica replica -> claimShard(replica, found);
+        };
     }
 
-    static IllegalArgumentException ofCluster(String location) {
-        return new IllegalArgumentException(
-                location + " has the continuous backups of a cluster; use another repository");
+    private Head claimAlone(Standalone role, Head found) {
+        Head.Owner owner = found.owner();
+        boolean isOwner = owner == null || owner.equals(store.id);
+        if (role.mode == Mode.RETURNING && (!isOwner || found.leader().isPresent())) {
+            throw fencedOff();
+        }
+        checkRelated();
+        boolean mustContinue = role.mode != Mode.MANUAL && !isContinued();
+        if (!mustContinue) {
+            admit(OptionalLong.empty()); // refuses a copy beside its original
+        }
+        // A restore prefers a cluster's backups, so those of a store beside them would be ignored.
+        if (role.hasCluster || found.leader().isPresent()) {
+            throw ofCluster(repository);
+        }
+        if (!adopts && !found.backups().isEmpty()) {
+            if (mustContinue && !contents.backups().isEmpty()) {
+                checkReplaces(contents.backups().getLast());
+            }
+            if (owner != null && !isOwner) {
+                checkReplaces(owner);
+            }
+        }
+        return role.mode == Mode.MANUAL && owner == null ? found : found.ownedBy(store.id);
     }
 
     /** Otherwise a machine that comes back would make its stale data the newest. */
-    private void checkNewest(Standalone standalone) {
-        if (own.backups.isEmpty() || own.isContinued) {
-            return;
-        }
-        StoredBackup newest = own.backups.getLast();
-        boolean isRestoredLater = store.restoredMillis() > ownerOf(newest).restoredMillis();
+    private void checkReplaces(StoredBackup newest) {
+        Location place = newest.lineage().location();
+        boolean isRestoredLater = store.id.restoredMillis() > newest.owner().restoredMillis();
         boolean isRepaired =
-                !newest.storeId().equals(store.storeId())
-                        && newest.lineage().location().isSamePlace(standalone.place);
-        if (!(isRestoredLater || isRepaired)
-                || own.backups.stream().map(Ownership::ownerOf).anyMatch(store::equals)) {
+                !newest.storeId().equals(store.id.storeId()) && place.isSamePlace(store.location);
+        if (!(isRestoredLater || isRepaired) || contents.backups().stream().anyMatch(this::isOwn)) {
             throw new IllegalArgumentException(
-                    "%s does not continue the newest backup in %s, which is of %s. Restore that backup, or if this store is the right one, back it up once with --adopt (Backup.adopting)"
-                            .formatted(
-                                    standalone.directory,
-                                    location,
-                                    newest.lineage().location().text()));
+                    "%s does not continue the newest backup in %s, which is of %s. Restore that backup, or if this store is the right one, %s"
+                            .formatted(store.location.path(), repository, place.text(), ADOPT));
         }
     }
 
     /** The owner may have no backup yet, because a successor's first one can take long. */
-    private void checkOwner(Head.@Nullable Owner owner) {
-        if (owner == null
-                || store.equals(owner)
-                || store.restoredMillis() > owner.restoredMillis()) {
-            return;
-        }
+    private void checkReplaces(Head.Owner owner) {
+        UUID id = store.id.storeId();
         boolean isRepaired =
-                StoreIds.areRelated(store.storeId(), owner.storeId())
-                        && own.backups.stream()
-                                .noneMatch(backup -> backup.storeId().equals(store.storeId()));
-        if (!isRepaired) {
+                StoreIds.areRelated(id, owner.storeId())
+                        && contents.backups().stream().noneMatch(any -> any.storeId().equals(id));
+        if (store.id.restoredMillis() <= owner.restoredMillis() && !isRepaired) {
             throw new IllegalArgumentException(
-                    "another store has taken over the backups in %s. If this store is the right one, back it up once with --adopt (Backup.adopting)"
-                            .formatted(location));
+                    "another store has taken over the backups in %s. If this store is the right one, %s"
+                            .formatted(repository, ADOPT));
         }
     }
 
-    private Head claim(Replica replica, Head found) {
-        UUID writer = found.node(replica.identity.cluster());
-        if (!Objects.equals(writer, seen.node(replica.identity.cluster()))
+    private Head claimShard(Replica replica, Head found) {
+        Leader own = replica.identity;
+        Head seen = replica.seen;
+        if (!Objects.equals(found.node(own.cluster()), seen.node(own.cluster()))
                 || found.leaders().stream()
-                        .anyMatch(
-                                other ->
-                                        replica.isPeer(other)
-                                                && other.term() > replica.identity.term())) {
-            throw new LogKVException.Locked(
-                    "a later leader has taken over, so this one is fenced off", null);
+                        .anyMatch(other -> replica.isPeer(other) && other.term() > own.term())) {
+            throw fencedOff();
         }
-        if (replica.identity.shard() > 0 && !follows(replica)) {
-            throw new IllegalArgumentException(
-                    "waiting for shard 0 to take the repository over from another cluster or store");
+        if (own.shard() > 0 && !follows(replica)) {
+            throw new Waiting();
         }
-        if ((replica.identity.shard() == 0
-                        && !replica.owns(seen)
-                        && !adopts
+        if ((own.shard() == 0
+                        && !seen.isOf(own.cluster())
+                        && !replica.adopts
                         && !isSuccessor(replica))
-                || (!replica.owns(found) && !found.cluster().equals(seen.cluster()))) {
+                || (!found.isOf(own.cluster()) && !found.cluster().equals(seen.cluster()))) {
             throw new IllegalArgumentException(
-                    location
+                    repository
                             + " has the backups of another cluster or store, so this one is fenced off. Restore them, or use a new repository. If this cluster is the right one, start its nodes once with --backup-adopt (Backup.adopting)");
         }
-        return found.ledBy(replica.identity, replica.node);
+        return found.ledBy(own, replica.node);
     }
 
-    private boolean follows(Replica replica) {
-        return firstShard != null
-                ? replica.isPeer(firstShard)
-                : replica.owns(seen)
+    private static boolean follows(Replica replica) {
+        Head seen = replica.seen;
+        return replica.firstShard != null
+                ? replica.isPeer(replica.firstShard)
+                : seen.isOf(replica.identity.cluster())
                         || (seen.leaders().isEmpty()
                                 && seen.backups().isEmpty()
                                 && replica.founder == null);
     }
 
     private boolean isSuccessor(Replica replica) {
+        Head seen = replica.seen;
         if (seen.leaders().stream().anyMatch(replica::isPeer)) {
             return false; // it has been replaced
         }
@@ -175,21 +228,202 @@ record Ownership(
             return true; // recovered, perhaps from a replica that never led
         }
         if (!seen.backups().isEmpty()) {
-            return isCurrent(own);
+            return isCurrent();
         }
-        return replica.founder == null ? seen.leaders().isEmpty() : isCurrent(replica.founder);
+        return replica.founder == null ? seen.leaders().isEmpty() : replica.founder.isCurrent();
     }
 
     /** Returns whether the store continues the backups, or was restored after their last write. */
-    private boolean isCurrent(Standing standing) {
-        return standing.backups.stream()
-                        .anyMatch(backup -> StoreIds.areRelated(backup.storeId(), store.storeId()))
-                && (standing.isContinued
-                        || store.restoredMillis() + SKEW_MILLIS
-                                >= standing.backups.getLast().lastMillis());
+    private boolean isCurrent() {
+        return contents.backups().stream().map(Store::of).anyMatch(store::isRelated)
+                && (isContinued()
+                        || store.id.restoredMillis() + SKEW_MILLIS
+                                >= contents.backups().getLast().lastMillis());
     }
 
-    private static Head.Owner ownerOf(StoredBackup backup) {
-        return new Head.Owner(backup.storeId(), backup.version().branch());
+    /**
+     * Returns the place of the store's next backup. A related store starts a series if it matches
+     * none, and its original cannot be found.
+     *
+     * @param caughtUpMillis if a replica starts a timeline, the time since which it is current
+     * @throws IllegalArgumentException if the store is unrelated, or a copy whose original exists
+     */
+    Admitted admit(OptionalLong caughtUpMillis) {
+        checkRelated();
+        long next = contents.nextNumber();
+        Series series = adopts ? new Series(next, contents.backups()) : ownSeries();
+        List<StoredBackup> own = series == null ? List.of() : series.backups();
+        StoredBackup previous =
+                own.reversed().stream()
+                        .filter(this::isOwn)
+                        .findFirst()
+                        .filter(this::continues)
+                        // Only one timeline of a shard is in use at any time.
+                        .filter(backup -> !isReplica || backup.number() == own.getLast().number())
+                        .orElse(null);
+        Timeline timeline =
+                previous == null || caughtUpMillis.isPresent() ? null : contents.timeline(previous);
+        Lineage last = own.isEmpty() ? null : own.getLast().lineage();
+        return new Admitted(
+                new Lineage(
+                        store.location,
+                        series == null ? next : series.first(),
+                        adopts || (last != null && last.isAdopting()),
+                        timeline == null ? newFork(caughtUpMillis) : timeline.fork(),
+                        timeline == null ? contents.nextLine() : timeline.line(),
+                        last != null && last.location().host().equals(store.location.host())),
+                previous,
+                series == null && !contents.backups().isEmpty());
+    }
+
+    private void checkRelated() {
+        if (isReplica || contents.backups().isEmpty()) {
+            return;
+        }
+        StoredBackup newest = contents.backups().getLast();
+        if (!store.isRelated(Store.of(newest))) {
+            throw new IllegalArgumentException(
+                    "%s has backups of another store, %s, but %s has the id %s: use another directory"
+                            .formatted(
+                                    repository,
+                                    newest.storeId(),
+                                    store.location.path(),
+                                    store.id.storeId()));
+        }
+    }
+
+    private @Nullable Series ownSeries() {
+        List<Series> all =
+                Series.all(contents.backups()).reversed().stream()
+                        .filter(series -> !hasLeft(series))
+                        .toList();
+        for (Series series : all) {
+            if (series.location().isSamePlace(store.location)) {
+                return series;
+            }
+        }
+        for (Series series : all) {
+            if (isMoved(series) || isNextCheckpoint(series.newest())) {
+                return series;
+            }
+        }
+        for (Series series : all) {
+            if (store.isCopyOf(others.get(series.location()))) {
+                throw new IllegalArgumentException(
+                        "%s has backups of another store, %s, and %s is a copy of it: use another directory. If the copy replaces that store, %s"
+                                .formatted(
+                                        repository,
+                                        series.location().path(),
+                                        store.location.path(),
+                                        ADOPT));
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether this is the store of a series that records another location, or none. */
+    private boolean isMoved(Series series) {
+        StoredBackup last = series.newest();
+        Location before = series.location();
+        if (!continues(last) || !before.isKnown()) {
+            return continues(last);
+        }
+        if (before.mayBeSameVolume(store.location)) {
+            return !last.lineage().isHostFixed(); // otherwise it may be a cloned disk
+        }
+        return before.host().equals(store.location.host())
+                && (continuity.get(last.number()) == Continuity.PROVEN
+                        || before.inode() == store.location.inode())
+                && !store.isRelated(others.get(before));
+    }
+
+    /** Unmodified checkpoints count as states of their source, regardless of their paths. */
+    private boolean isNextCheckpoint(StoredBackup last) {
+        return last.lineage().location().host().equals(store.location.host())
+                && last.sequence() < store.nextSequence
+                && last.isUnchangedCheckpoint()
+                && StoreIds.isUnchangedCheckpoint(store.id.branch(), store.nextSequence)
+                && StoreIds.haveSameSource(last.version().branch(), store.id.branch());
+    }
+
+    /** A checkpoint leaves a series of checkpoints with its first write. */
+    private boolean hasLeft(Series series) {
+        StoredBackup last = series.newest();
+        return isOwn(last)
+                && last.isUnchangedCheckpoint()
+                && last.sequence() + 1 < store.nextSequence
+                && series.backups().stream()
+                        .anyMatch(other -> !isOwn(other) && other.isUnchangedCheckpoint())
+                && series.first() != last.number();
+    }
+
+    private Lineage.Fork newFork(OptionalLong caughtUpMillis) {
+        Lineage.Fork after = Lineage.Fork.after(contents.nextNumber(), contents.backups());
+        if (caughtUpMillis.isPresent()) {
+            return new Lineage.Fork(
+                    after.number(), Math.max(caughtUpMillis.getAsLong(), after.millis()), true);
+        }
+        OptionalLong restored = StoreIds.restoredMillis(store.id.branch());
+        return restored.isPresent()
+                        && !isReplica
+                        && contents.backups().stream().noneMatch(this::isOwn)
+                ? new Lineage.Fork(after.number(), restored.getAsLong(), true)
+                : after;
+    }
+
+    private boolean isOwn(StoredBackup backup) {
+        return backup.owner().equals(store.id);
+    }
+
+    private boolean isContinued() {
+        return !contents.backups().isEmpty() && continues(contents.backups().getLast());
+    }
+
+    private boolean continues(StoredBackup backup) {
+        return continuity.getOrDefault(backup.number(), Continuity.BROKEN) != Continuity.BROKEN;
+    }
+
+    /**
+     * Checks the backup that a restore has chosen by default. Format version 1 records too little
+     * to tell a copy from a successor.
+     *
+     * @throws IllegalArgumentException if it is of a copy, and the original has earlier backups
+     */
+    static void checkDefault(
+            RepositoryListing contents, StoredBackup chosen, Map<Location, Store> others) {
+        Series own = Series.of(chosen, contents.backups());
+        Store first = Store.of(own.backups().getFirst());
+        for (Series series : Series.all(contents.backups())) {
+            StoredBackup original = series.newest();
+            boolean isCopy =
+                    series.location().isKnown()
+                            && (!first.succeeds(Store.of(original))
+                                    || first.isCopyOf(others.get(series.location())));
+            if (series.first() < own.first() && (original.number() > own.first() || isCopy)) {
+                throw new IllegalArgumentException(
+                        "the store to restore is ambiguous: %s may belong to a copy, and the original's newest is %s. Restore a backup by its number, or choose a timeline with --line (Backup.inLine). If the copy has replaced the original, %s"
+                                .formatted(
+                                        text(chosen, contents), text(original, contents), ADOPT));
+            }
+        }
+    }
+
+    private static String text(StoredBackup backup, RepositoryListing contents) {
+        Location source = backup.lineage().location();
+        return "backup %s (timeline %s%s)"
+                .formatted(
+                        backup.number(),
+                        contents.timeline(backup).line(),
+                        source.isKnown() ? ", " + source.text() : "");
+    }
+
+    static IllegalArgumentException ofCluster(String repository) {
+        return new IllegalArgumentException(
+                repository + " has the continuous backups of a cluster; use another repository");
+    }
+
+    static LogKVException.Locked fencedOff() {
+        return new LogKVException.Locked(
+                "another writer has taken over, so this one is fenced off", null);
     }
 }

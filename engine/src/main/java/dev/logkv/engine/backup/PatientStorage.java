@@ -57,7 +57,7 @@ final class PatientStorage extends ForwardingStorage {
     }
 
     private <T extends @Nullable Object> T repeat(Read<T> read) throws IOException {
-        long endMillis = scheduler.millis() + TimeUnit.MINUTES.toMillis(PATIENCE_MINUTES);
+        long endMillis = Long.MAX_VALUE;
         for (long pauseMillis = 500; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
             try {
                 T result = read.run();
@@ -65,6 +65,8 @@ final class PatientStorage extends ForwardingStorage {
                 return result;
             } catch (Unavailable outage) {
                 long now = scheduler.millis();
+                // From the first failure, because on a slow link a request can take as long.
+                endMillis = Math.min(endMillis, now + TimeUnit.MINUTES.toMillis(PATIENCE_MINUTES));
                 if (!hasAnswered.get() || now >= endMillis || isAborted.getAsBoolean()) {
                     throw outage;
                 }

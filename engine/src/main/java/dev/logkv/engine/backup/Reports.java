@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,13 @@ import java.util.Map;
 final class Reports {
 
     private Reports() {}
+
+    static Backup.Created created(
+            StoredBackup made, long newBytes, long sharedBytes, Duration took) {
+        Instant last = Instant.ofEpochMilli(made.lastMillis());
+        return new Backup.Created(
+                made.number(), made.sequence(), last, newBytes, sharedBytes, took);
+    }
 
     static Backup.Listing listing(RepositoryListing contents) {
         Map<Long, Integer> stores = new HashMap<>();
@@ -38,44 +47,37 @@ final class Reports {
                             backup.lineage().location().text(),
                             backup.isExtra()));
         }
-        List<Backup.Span> spans = new ArrayList<>();
-        for (History history : History.all(contents.backups())) {
-            StoredBackup end = history.head();
-            List<StoredBackup> all = contents.backups();
-            for (int i = all.indexOf(end); i > 0; i--) {
-                StoredBackup before = all.get(i - 1);
-                if (isAfterLapse(all.get(i), before)
-                        && history.contains(all.get(i))
-                        && history.contains(before)) {
-                    spans.add(
-                            span(
-                                    contents,
-                                    before.sequence(),
-                                    all.get(i).lineage().fork().millis(),
-                                    end));
-                    end = before;
+        return new Backup.Listing(backups, spans(contents), damaged(contents));
+    }
+
+    /** A replica's timeline has spans of its own, even if its log continues an earlier one's. */
+    private static List<Backup.Span> spans(RepositoryListing contents) {
+        List<StoredBackup> all = contents.backups();
+        List<History> histories =
+                new ArrayList<>(History.all(all, end -> !contents.timeline(end).isOfReplica()));
+        contents.timelines().stream()
+                .filter(Timeline::isOfReplica)
+                .forEach(timeline -> histories.addAll(History.all(all, timeline::has)));
+        histories.sort(Comparator.comparingLong(history -> -history.head().number()));
+        return histories.stream().map(history -> span(history, contents)).toList();
+    }
+
+    private static Backup.Span span(History history, RepositoryListing contents) {
+        StoredBackup end = history.head();
+        Timeline timeline = contents.timeline(end);
+        long firstSequence = history.firstSequence();
+        long firstMillis = history.firstMillis();
+        if (timeline.isOfReplica()) {
+            firstMillis =
+                    Math.max(firstMillis, Math.min(timeline.fork().millis(), end.knownMillis()));
+            for (StoredBackup earlier : contents.backups()) {
+                if (earlier.number() < timeline.fork().number() && history.contains(earlier)) {
+                    firstSequence = earlier.sequence();
                 }
             }
-            spans.add(span(contents, history.firstSequence(), history.firstMillis(), end));
         }
-        return new Backup.Listing(backups, spans, damaged(contents));
-    }
-
-    /**
-     * Returns whether a replica was behind between two of its backups; see {@link
-     * BackupFollower#fork}.
-     */
-    private static boolean isAfterLapse(StoredBackup backup, StoredBackup before) {
-        Lineage.Fork fork = backup.lineage().fork();
-        return fork.isExact()
-                && fork.number() == backup.number()
-                && backup.version().branch().equals(before.version().branch());
-    }
-
-    private static Backup.Span span(
-            RepositoryListing contents, long firstSequence, long firstMillis, StoredBackup end) {
         return new Backup.Span(
-                contents.timeline(end).line(),
+                timeline.line(),
                 firstSequence,
                 Instant.ofEpochMilli(firstMillis),
                 end.sequence(),

@@ -40,6 +40,11 @@ final class Repository implements AutoCloseable {
         return objects;
     }
 
+    /** Returns the catalog, whose backups only this class may change. */
+    BackupCatalog catalog() {
+        return catalog;
+    }
+
     /** Returns the backups as they were last read or written. */
     RepositoryListing contents() throws IOException {
         return contents == null ? reload() : contents;
@@ -66,9 +71,9 @@ final class Repository implements AutoCloseable {
         return catalog.generation();
     }
 
-    /** See {@link BackupCatalog#load}. */
+    /** See {@link BackupCatalog#loaded}. */
     Head head() throws IOException {
-        return catalog.load();
+        return catalog.loaded();
     }
 
     /** Like {@link #head}, but throws if the head is lost. */
@@ -85,26 +90,11 @@ final class Repository implements AutoCloseable {
         return head;
     }
 
-    /** Returns the number of the head that was last read; 0 for none. */
-    long headNumber() {
-        return catalog.headNumber();
-    }
-
-    /** See {@link HeadChain#losses}. */
-    int headLosses() {
-        return catalog.headLosses();
-    }
-
     /** Lets the first backup share files with another repository. */
     void inherit(Inheritance from) {
         inherited = from.files();
         objects.inherit(from);
         known = null;
-    }
-
-    /** See {@link BackupCatalog#beat}. */
-    void beat() throws IOException {
-        catalog.beat();
     }
 
     /**
@@ -131,6 +121,16 @@ final class Repository implements AutoCloseable {
         }
     }
 
+    /** Becomes the writer for a prune, without a write to a directory, whose disk may be full. */
+    void claimToPrune() throws IOException {
+        intactHead(); // without it, only a store's backup can show what is still needed
+        if (catalog.hasFiles()) {
+            objects.refresh(Progress.none());
+        } else {
+            claim(found -> found);
+        }
+    }
+
     /**
      * Returns whether a listing would delay a continuous backup. Only the sweep after each backup
      * then lists, and a missing object causes another backup.
@@ -149,8 +149,7 @@ final class Repository implements AutoCloseable {
     }
 
     private Stream<String> referencedNames() throws IOException {
-        return Stream.concat(
-                catalog.objects().stream(), files().flatMap(file -> file.objects().stream()));
+        return Stream.concat(catalog.objects(), files().flatMap(file -> file.objects().stream()));
     }
 
     private ObjectSizes referenced() throws IOException {
@@ -196,7 +195,7 @@ final class Repository implements AutoCloseable {
     long deleteUnreferenced(Progress progress) throws IOException {
         long bytes = 0;
         for (boolean hasMore = true; hasMore; ) {
-            long head = catalog.headNumber();
+            long head = catalog.chain().number();
             var count = new AtomicInteger();
             List<String> unused = unreferenced(head, count, progress);
             if (!unused.isEmpty()) {
@@ -209,7 +208,7 @@ final class Repository implements AutoCloseable {
             }
             hasMore = count.get() > DELETIONS_MAX;
             if (!hasMore) {
-                catalog.forgetHeadsBefore(head);
+                catalog.chain().forgetBefore(head);
             }
         }
         return bytes;

@@ -4,6 +4,8 @@ import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.admin.CallerProgress;
 import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a repository, and validates source and target paths against it before anything is written.
- * Engine threads only.
+ * Engine threads only, which {@link #call} provides.
  *
  * @param cipher null if the repository is not encrypted
  * @param isAdopting whether a store that is backed up replaces all stores backed up there before
@@ -64,6 +66,33 @@ record RepositoryPaths(
                 : this;
     }
 
+    /** Work for an engine thread. */
+    interface Work<T> {
+        T run(CallerProgress progress) throws IOException;
+    }
+
+    /**
+     * Runs work on an engine thread, and waits for it.
+     *
+     * @param name what cannot be done if it fails, as in "restore from"
+     */
+    <T> T call(String name, ProgressListener listener, Work<T> work) {
+        CallerProgress progress = new CallerProgress(listener);
+        try {
+            return progress.await(scheduler, "backup", () -> work.run(progress));
+        } catch (IOException e) {
+            Object reason =
+                    e instanceof ObjectStore.Failure || e instanceof BackupStorage.Unavailable
+                            ? e.getMessage()
+                            : e;
+            throw new LogKVException.Io("cannot " + name + " " + site.text() + ": " + reason, e);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** Returns whether a directory has a store, other than an interrupted restore. */
     boolean hasStore(Path store) throws IOException {
         StoreAdmin.checkNotInterrupted(fileSystem, store);
@@ -81,6 +110,11 @@ record RepositoryPaths(
         try (Repository repository = openForHead()) {
             return repository == null ? Optional.empty() : repository.intactHead().leader();
         }
+    }
+
+    /** Returns whether a cluster has continuous backups below this repository. */
+    boolean hasCluster() throws IOException {
+        return shard(0).lastLeader().isPresent();
     }
 
     /** Opens the repository without reading its backups. Returns null for a missing directory. */

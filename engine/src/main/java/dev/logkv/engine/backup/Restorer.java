@@ -3,6 +3,7 @@ package dev.logkv.engine.backup;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.admin.CallerProgress;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
@@ -11,29 +12,46 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the plan of a restore, and falls back to others that reach the same state if files are
- * corrupt. If none does, it finds the last point that the intact log reaches. Engine threads only.
+ * Reads and restores backups, and outlasts outages of the object store. It chooses the plan of a
+ * restore, and falls back to others that reach the same state if files are corrupt. If none does,
+ * it finds the last point that the intact log reaches. Thread-safe.
  *
+ * @param hasAnswered whether the object store has answered a read of this or a related handle
  * @param lossLimit null if a restore may never end early
  */
 record Restorer(
-        RepositoryPaths places,
         InstantSource clock,
         RandomGenerator random,
-        Path target,
-        @Nullable LossLimit lossLimit,
-        ProgressListener listener) {
+        AtomicBoolean hasAnswered,
+        @Nullable LossLimit lossLimit) {
 
     /** See {@link Backup#allowingLoss}. */
     record LossLimit(Duration most, Consumer<String> warnings) {}
+
+    /** One restore, with the warnings for the caller's thread. */
+    private record Job(
+            RepositoryPaths places,
+            Path target,
+            RestorePoint point,
+            int line,
+            ProgressListener listener,
+            long beganNanos,
+            List<String> losses) {}
+
+    /** Work that changes no backup. */
+    interface Reading<T> {
+        T run(RepositoryPaths from, ProgressListener listener) throws IOException;
+    }
 
     /** A plan that ends before a loss, with the time of its last write. */
     private record Shorter(RestorePlan plan, long millis, LogKVException.Corruption loss) {}
@@ -44,17 +62,53 @@ record Restorer(
      */
     private static final int ATTEMPTS_MAX = 3;
 
-    Backup.Restored restore(RestorePoint point, int line) throws IOException {
+    Restorer(InstantSource clock, RandomGenerator random) {
+        this(clock, random, new AtomicBoolean(), null);
+    }
+
+    Restorer allowingLoss(Duration most, Consumer<String> warnings) {
+        return new Restorer(clock, random, hasAnswered, new LossLimit(most, warnings));
+    }
+
+    /** Like {@link RepositoryPaths#call}, but through a {@link PatientStorage}. */
+    <T> T read(RepositoryPaths places, String name, ProgressListener listener, Reading<T> work) {
+        return places.call(name, listener, told -> work.run(patient(places, told), told));
+    }
+
+    Backup.Restored restore(
+            RepositoryPaths places,
+            Path target,
+            RestorePoint point,
+            int line,
+            ProgressListener listener) {
         long began = System.nanoTime();
-        places.checkTarget(target);
-        try (Repository repository = places.openShared()) {
+        List<String> losses = new ArrayList<>();
+        Reading<Backup.Restored> work =
+                (from, told) -> attempt(new Job(from, target, point, line, told, began, losses));
+        Backup.Restored restored = read(places, "restore from", listener, work);
+        if (lossLimit != null) {
+            losses.forEach(lossLimit.warnings);
+        }
+        return restored;
+    }
+
+    private RepositoryPaths patient(RepositoryPaths places, CallerProgress progress) {
+        return places.through(
+                storage ->
+                        new PatientStorage(
+                                storage, places.scheduler(), hasAnswered, progress::isAborted));
+    }
+
+    private Backup.Restored attempt(Job job) throws IOException {
+        job.places.checkTarget(job.target);
+        try (Repository repository = job.places.openShared()) {
             for (int attempt = 1; ; attempt++) {
                 Map<String, LogKVException.Corruption> lost = new LinkedHashMap<>();
-                List<RestorePlan> plans = plans(repository, point, line, lost);
+                List<RestorePlan> plans = plans(job, repository, lost);
                 for (RestorePlan plan : plans) {
                     try {
                         if (!plan.needsAny(lost.keySet())) {
-                            return run(repository, plan, began);
+                            return run(job, repository, plan);
                         }
                     } catch (LogKVException.Corruption problem) {
                         lost.put(problem.file(), problem);
@@ -64,24 +118,26 @@ record Restorer(
                 long generation = repository.generation();
                 repository.reload();
                 if (attempt == ATTEMPTS_MAX || repository.generation() == generation) {
-                    return runShorter(repository, plans, point, lost, began);
+                    return runShorter(job, repository, plans, lost);
                 }
             }
         }
     }
 
     private List<RestorePlan> plans(
-            Repository repository,
-            RestorePoint point,
-            int line,
-            Map<String, LogKVException.Corruption> lost)
+            Job job, Repository repository, Map<String, LogKVException.Corruption> lost)
             throws IOException {
         RepositoryListing contents = repository.contents();
         try {
             List<RestorePlan> plans =
-                    RestorePlan.all(repository, contents, point, line, clock.millis(), lost);
-            if (line == BackupRepository.ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {
-                CopyCheck.checkDefault(places, contents, plans.getFirst().backup());
+                    RestorePlan.all(
+                            repository, contents, job.point, job.line, clock.millis(), lost);
+            if (job.line == BackupRepository.ANY_LINE
+                    && !(job.point instanceof RestorePoint.OfBackup)) {
+                StoredBackup chosen = plans.getFirst().backup();
+                Location own = Series.of(chosen, contents.backups()).location();
+                Ownership.checkDefault(
+                        contents, chosen, Takeover.others(job.places, contents, own));
             }
             return plans;
         } catch (LogKVException.Corruption problem) {
@@ -99,11 +155,10 @@ record Restorer(
 
     /** Restores the state before a loss in the log if that is allowed, and otherwise names it. */
     private Backup.Restored runShorter(
+            Job job,
             Repository repository,
             List<RestorePlan> plans,
-            RestorePoint point,
-            Map<String, LogKVException.Corruption> lost,
-            long began)
+            Map<String, LogKVException.Corruption> lost)
             throws IOException {
         Shorter shorter = shorter(repository, plans, lost);
         if (shorter == null) {
@@ -112,7 +167,7 @@ record Restorer(
                     "verify the backups to see which ones are intact");
         }
         long wantedMillis =
-                switch (point) {
+                switch (job.point) {
                     case RestorePoint.AtTime(long millis) ->
                             Math.min(millis, plans.getFirst().log().getLast().lastMillis());
                     case RestorePoint.Newest() -> plans.getFirst().log().getLast().lastMillis();
@@ -130,11 +185,11 @@ record Restorer(
                                     contents.timeline(shorter.plan.backup()).line()));
         }
         try {
-            Backup.Restored restored = run(repository, shorter.plan, began);
-            lossLimit.warnings.accept(
+            Backup.Restored restored = run(job, repository, shorter.plan);
+            job.losses.add(
                     "the restore from %s ends early, at %s, and lacks any writes from then until %s: %s"
                             .formatted(
-                                    places.site().text(),
+                                    job.places.site().text(),
                                     time,
                                     Instant.ofEpochMilli(wantedMillis),
                                     shorter.loss.getMessage()));
@@ -185,37 +240,37 @@ record Restorer(
                 problem.problem() + ". Nothing was restored; " + advice);
     }
 
-    private Backup.Restored run(Repository repository, RestorePlan plan, long began)
+    private Backup.Restored run(Job job, Repository repository, RestorePlan plan)
             throws IOException {
         long nowMillis = clock.millis();
         LogEnd end =
                 new StoreRestore(
-                                places.fileSystem(),
+                                job.places.fileSystem(),
                                 repository,
                                 plan,
                                 repository.contents().feedsFrom(plan.backup()),
                                 nowMillis,
-                                listener)
+                                job.listener)
                         .run(
-                                target,
+                                job.target,
                                 StoreIds.restoredBranch(nowMillis, random),
-                                () -> holdAgain(plan));
+                                () -> holdAgain(job, plan));
         return new Backup.Restored(
-                target,
+                job.target,
                 plan.backup().number(),
                 end.nextSequence() - 1,
                 Instant.ofEpochMilli(Math.max(end.millis(), plan.log().getLast().createdMillis())),
                 StoreRestore.bytes(plan),
-                Duration.ofNanos(System.nanoTime() - began));
+                Duration.ofNanos(System.nanoTime() - job.beganNanos));
     }
 
     /**
      * Gives the restored store a hold on its log, so that later backups have no gap after the
      * restore.
      */
-    private void holdAgain(RestorePlan plan) throws IOException {
+    private void holdAgain(Job job, RestorePlan plan) throws IOException {
         if (plan.backup().heldBytes() > 0) {
-            places.hold(target).begin(plan.backup().heldBytes(), clock.millis());
+            job.places.hold(job.target).begin(plan.backup().heldBytes(), clock.millis());
         }
     }
 }

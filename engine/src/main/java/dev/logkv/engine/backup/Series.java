@@ -47,6 +47,14 @@ record Series(long first, List<StoredBackup> backups) {
         return List.copyOf(all.values());
     }
 
+    /** Returns the series of one of a repository's backups. */
+    static Series of(StoredBackup backup, List<StoredBackup> backups) {
+        return all(backups).stream()
+                .filter(series -> series.backups.contains(backup))
+                .findFirst()
+                .orElseThrow();
+    }
+
     StoredBackup newest() {
         return backups.getLast();
     }

@@ -2,40 +2,80 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.copy.StoredState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a continuous backup that does not write may claim the repository. That is a writer
- * that was fenced off, or a replica whose shard another one backs up. Engine threads only; not
- * thread-safe.
+ * Watches the head for a continuous backup that does not write, and decides when that may claim the
+ * repository. It is a writer that was fenced off, or a replica whose shard another one backs up.
+ * Engine threads only and not thread-safe, except for the first two methods.
  */
 final class Standby {
 
     /** A writer whose head is unchanged for this long, five heartbeats, counts as dead. */
     private static final long SILENCE_MILLIS = 300_000;
 
+    /** A writer that has started over this often while its shard is unprotected is replaced. */
+    private static final int RESTARTS_MAX = 2;
+
+    /** How late a writer's heartbeat may be. */
+    private static final long LATE_MILLIS = 30_000;
+
     /** How often a replica reads who backs its shard up, besides after each election. */
-    private static final long POLL_MILLIS = 60_000;
+    private static final long POLL_MILLIS_MAX = 60_000;
+
+    /** How often it does so while the shard is unprotected. */
+    private static final long POLL_MILLIS_MIN = 5_000;
 
     private final RepositoryPaths places;
+    private final InstantSource clock;
     private final Path store;
+    private final long ageMillisMax;
     private Head head = Head.EMPTY;
     private long number;
-    private long polledTerm;
+    private @Nullable UUID author;
+    private int restarts;
+    private long polledTerm = -1;
+    private volatile long reachedMillis;
+    private volatile boolean isProtected;
 
     // The scheduler's times.
     private long changedMillis;
     private long readMillis;
     private long pollMillis = Long.MIN_VALUE;
 
-    Standby(RepositoryPaths places, Path store) {
+    /** Creates the standby of a backup that copies the log at an interval. */
+    Standby(RepositoryPaths places, InstantSource clock, Path store, Duration interval) {
         this.places = places;
+        this.clock = clock;
         this.store = store;
+        this.ageMillisMax = LogTail.HEARTBEAT_MILLIS + interval.toMillis() + LATE_MILLIS;
+        this.reachedMillis = clock.millis();
+    }
+
+    /**
+     * Returns the time that a shard's backups reach, or 0 if its cluster has none. Before the first
+     * read, and for a standalone store, it is the time of the start.
+     */
+    long reachedMillis() {
+        return reachedMillis;
+    }
+
+    /** Returns whether the shard's backups were as recent as a working writer keeps them. */
+    boolean isProtected() {
+        return isProtected;
+    }
+
+    /** Reads the head if that is due. */
+    void watch() throws IOException {
+        if (places.scheduler().millis() >= pollMillis) {
+            poll();
+        }
     }
 
     /** Returns whether it is a replica's turn. If not, its store need not retain the log. */
@@ -44,17 +84,12 @@ final class Standby {
         if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
             return false;
         }
-        try (Repository repository = places.openForHead()) {
-            if (repository != null) {
-                read(repository);
-            }
-        }
+        poll();
         if (wants(replica)) {
             pollMillis = Long.MIN_VALUE; // the head will be outdated when this is next asked
             return true;
         }
         places.hold(store).end();
-        pollMillis = places.scheduler().millis() + POLL_MILLIS;
         polledTerm = term;
         return false;
     }
@@ -66,30 +101,19 @@ final class Standby {
      *
      * @throws LogKVException.Locked if it is not
      */
-    void check(Repository repository, boolean isFenced, long nowMillis) throws IOException {
+    void check(Repository repository, boolean isFenced) throws IOException {
         read(repository);
-        boolean isFree =
+        boolean isTurn =
                 !isFenced || head.isReleased() || repository.objects().isLocal() || isSilent();
         ShardRole role = places.role();
-        boolean isTurn;
         if (role != null) {
             UUID cluster = role.replica().identity().cluster();
             boolean isOwn =
-                    head.cluster().equals(Optional.of(cluster))
-                            && Objects.equals(head.node(cluster), role.replica().node());
-            isTurn = wants(role.replica()) && (isFree || !isOwn); // otherwise the claim decides
-        } else {
-            isTurn = !isFenced || (isFree && head.leaders().isEmpty() && isOwner(nowMillis));
+                    head.isOf(cluster) && Objects.equals(head.node(cluster), role.replica().node());
+            isTurn = wants(role.replica()) && (isTurn || !isOwn); // otherwise the claim decides
         }
         if (!isTurn) {
-            throw new LogKVException.Locked(
-                    "another writer has taken over, so this one is fenced off", null);
-        }
-    }
-
-    private boolean isOwner(long nowMillis) throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            return head.owner() == null || Head.Owner.of(state).equals(head.owner());
+            throw Ownership.fencedOff();
         }
     }
 
@@ -100,17 +124,48 @@ final class Standby {
                 (head.leaders().isEmpty() && !head.backups().isEmpty())
                         ? places.hold(store).bytes() > 0
                         : writer != null && writer.equals(replica.node());
-        return isWriter || replica.replaces(isSilent() ? null : writer);
+        return isWriter || replica.replaces(isSilent() || restarts >= RESTARTS_MAX ? null : writer);
+    }
+
+    private void poll() throws IOException {
+        try (Repository repository = places.openForHead()) {
+            if (repository == null) {
+                reach(0);
+            } else {
+                read(repository);
+            }
+        }
+        long spareMillis = isProtected ? reachedMillis + ageMillisMax - clock.millis() : 0;
+        pollMillis =
+                places.scheduler().millis()
+                        + Math.clamp(spareMillis, POLL_MILLIS_MIN, POLL_MILLIS_MAX);
     }
 
     private void read(Repository repository) throws IOException {
-        head = repository.head();
-        long now = places.scheduler().millis();
-        if (repository.headNumber() != number) {
-            number = repository.headNumber();
-            changedMillis = now;
+        Head found = repository.head();
+        HeadChain chain = repository.catalog().chain();
+        ShardRole role = places.role();
+        if (role != null) {
+            UUID cluster = role.replica().identity().cluster();
+            reach(found.isOf(cluster) ? repository.catalog().newestMillis() : 0);
         }
-        readMillis = now;
+        if (isProtected || !Objects.equals(found.owner(), head.owner())) {
+            restarts = 0;
+        } else if (!Objects.equals(chain.author(), author)) {
+            restarts++;
+        }
+        head = found;
+        author = chain.author();
+        readMillis = places.scheduler().millis();
+        if (chain.number() != number) {
+            number = chain.number();
+            changedMillis = readMillis;
+        }
+    }
+
+    private void reach(long millis) {
+        reachedMillis = millis;
+        isProtected = millis > 0 && clock.millis() - millis < ageMillisMax;
     }
 
     private boolean isSilent() {

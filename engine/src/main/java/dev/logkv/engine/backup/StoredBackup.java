@@ -53,6 +53,10 @@ record StoredBackup(
         return new Timeline.Key(storeId, version.branch(), lineage.fork().number());
     }
 
+    Head.Owner owner() {
+        return new Head.Owner(storeId, version.branch());
+    }
+
     /** Returns whether a store has the same store id and branch as this backup. */
     boolean isOf(StoredState state) {
         return storeId.equals(state.storeId()) && version.branch().equals(state.branch());

@@ -1,11 +1,14 @@
 package dev.logkv.engine.backup;
 
-import dev.logkv.ContinuousBackup;
+import dev.logkv.ContinuousBackup.Leader;
+import dev.logkv.LogKVException;
 import dev.logkv.engine.copy.StoredState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Collects the facts for {@link Ownership}. Engine threads only. */
 final class Takeover {
@@ -16,90 +19,130 @@ final class Takeover {
      * Returns a store's claim to a repository. A store that is refused here has neither fenced off
      * the right one nor begun to retain its log.
      *
-     * @param mayAdopt false for a replica that has lost the repository before; otherwise two
-     *     clusters could take turns
      * @throws IllegalArgumentException if the store is refused
      */
     static Head.Claim prepare(
             RepositoryPaths places,
             Path store,
             Repository repository,
-            boolean isContinuous,
-            boolean mayAdopt,
+            Ownership.Mode mode,
             long nowMillis)
             throws IOException {
         RepositoryListing contents = repository.contents();
         Head seen = repository.head();
         ShardRole shard = places.role();
-        RepositoryPaths root = shard == null ? places : shard.root();
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            Ownership.Standing own = standing(contents, state);
-            var admission = new Admission(places, store, state, contents);
-            admission.checkRelated();
-            if (shard == null && (!isContinuous || own.isContinued())) {
-                admission.decide(); // refuses a copy beside its original
-            }
+            Ownership facts = facts(places, store, state, contents);
             Ownership.Role role =
-                    shard != null
-                            ? replica(shard, seen, state)
-                            : isContinuous
-                                    ? new Ownership.Standalone(
-                                            store, Location.of(places.fileSystem(), store))
-                                    : new Ownership.Manual();
-            boolean isFirstShard =
-                    role instanceof Ownership.Replica replica && replica.identity().shard() == 0;
-            var ownership =
-                    new Ownership(
-                            root.site().text(),
-                            Head.Owner.of(state),
-                            role,
-                            root.isAdopting() && mayAdopt,
-                            seen,
-                            own,
-                            isFirstShard ? null : root.shard(0).lastLeader().orElse(null));
-            Head claimed = ownership.apply(seen);
-            if (isFirstShard && seen.leaders().isEmpty()) {
-                fenceOffFounder(root, claimed.leader().orElseThrow());
+                    shard == null
+                            ? new Ownership.Standalone(mode, places.hasCluster())
+                            : replica(shard, mode, seen, store, state);
+            Optional<Leader> leader = facts.claim(role, seen).leader();
+            if (shard != null && leader.orElseThrow().shard() == 0 && seen.leaders().isEmpty()) {
+                fenceOffFounder(shard.root(), leader.orElseThrow());
             }
-            return ownership;
+            return found -> facts.claim(role, found);
         }
     }
 
-    /** A cluster cannot claim a locked directory, so its standalone writer must look for one. */
-    static void checkNoCluster(RepositoryPaths places) throws IOException {
-        if (places.shard(0).lastLeader().isPresent()) {
-            throw Ownership.ofCluster(places.site().text());
-        }
-    }
-
-    private static Ownership.Replica replica(ShardRole shard, Head seen, StoredState state)
+    /** Admits the current state of a store; see {@link Ownership#admit}. */
+    static Ownership.Admitted admit(
+            RepositoryPaths places,
+            Path store,
+            RepositoryListing contents,
+            long nowMillis,
+            OptionalLong caughtUpMillis)
             throws IOException {
-        ContinuousBackup.Leader identity = shard.replica().identity();
+        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
+            return facts(places, store, state, contents).admit(caughtUpMillis);
+        }
+    }
+
+    static Ownership facts(
+            RepositoryPaths places, Path store, StoredState state, RepositoryListing contents)
+            throws IOException {
+        Location location = Location.of(places.fileSystem(), store);
+        Map<Long, Continuity> continuity = new HashMap<>();
+        boolean hasSeries = places.isAdopting(); // then no other store need be opened
+        for (Series series : Series.all(contents.backups())) {
+            hasSeries |=
+                    series.location().isSamePlace(location)
+                            && !series.newest().isUnchangedCheckpoint();
+            for (StoredBackup backup : series.backups().reversed()) {
+                if (backup.isOf(state)) {
+                    continuity.put(backup.number(), Continuity.of(backup, state));
+                    break;
+                }
+            }
+        }
+        ShardRole shard = places.role();
+        return new Ownership(
+                (shard == null ? places : shard.root()).site().text(),
+                contents,
+                describe(state, location),
+                shard != null,
+                places.isAdopting(),
+                continuity,
+                hasSeries ? Map.of() : others(places, contents, location));
+    }
+
+    /** Returns the readable stores at the locations of the series, except for one. */
+    static Map<Location, Ownership.Store> others(
+            RepositoryPaths places, RepositoryListing contents, Location own) {
+        Map<Location, Ownership.Store> others = new HashMap<>();
+        for (Series series : Series.all(contents.backups())) {
+            Location other = series.location();
+            try {
+                Path path = places.parse(other.path());
+                // A move may have left a link to the same store.
+                if (other.isKnown()
+                        && !other.equals(own)
+                        && !places.fileSystem().realPath(path).toString().equals(own.path())) {
+                    places.checkSource(path);
+                    try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {
+                        others.put(other, describe(found, other));
+                    }
+                }
+            } catch (IOException | LogKVException | IllegalArgumentException missing) {
+                // The store is gone, or on another machine.
+            }
+        }
+        return others;
+    }
+
+    private static Ownership.Store describe(StoredState state, Location location) {
+        return new Ownership.Store(
+                new Head.Owner(state.storeId(), state.branch()),
+                location,
+                state.nextSequence(),
+                state.lastMillis());
+    }
+
+    private static Ownership.Replica replica(
+            ShardRole shard, Ownership.Mode mode, Head seen, Path store, StoredState state)
+            throws IOException {
+        RepositoryPaths root = shard.root();
+        Leader identity = shard.replica().identity();
+        Leader first = identity.shard() == 0 ? null : root.shard(0).lastLeader().orElse(null);
         // Once shard 0 has a writer, the founder's backups decide nothing, and their key may be
         // gone.
         boolean isUndecided =
                 seen.backups().isEmpty()
-                        && (identity.shard() == 0
-                                ? !seen.cluster().equals(Optional.of(identity.cluster()))
-                                : shard.root().shard(0).lastLeader().isEmpty());
-        try (Repository founder = isUndecided ? shard.root().openIfPresent(false) : null) {
+                        && (identity.shard() == 0 ? !seen.isOf(identity.cluster()) : first == null);
+        try (Repository founder = isUndecided ? root.openIfPresent(false) : null) {
             return new Ownership.Replica(
                     identity,
                     shard.replica().node(),
-                    founder == null ? null : standing(founder.contents(), state));
+                    root.isAdopting() && mode != Ownership.Mode.RETURNING,
+                    seen,
+                    first,
+                    founder == null
+                            ? null
+                            : facts(root.adopting(), store, state, founder.contents()));
         }
     }
 
-    private static Ownership.Standing standing(RepositoryListing contents, StoredState state)
-            throws IOException {
-        List<StoredBackup> backups = contents.backups();
-        return new Ownership.Standing(
-                backups,
-                !backups.isEmpty() && Continuity.of(backups.getLast(), state) != Continuity.BROKEN);
-    }
-
-    private static void fenceOffFounder(RepositoryPaths root, ContinuousBackup.Leader leader)
-            throws IOException {
+    private static void fenceOffFounder(RepositoryPaths root, Leader leader) throws IOException {
         if (root.site() instanceof RepositorySite.Remote) {
             try (Repository founder = root.openLocked()) {
                 if (!founder.head().isReleased()) {

@@ -74,10 +74,11 @@ final class TimeSearch {
     private Reading in(Timeline timeline) throws IOException {
         Candidate candidate = candidate(timeline);
         Reading state = stateOf(candidate, List.of());
-        if (isUndone(candidate)) {
+        if (isMisleading(candidate)) {
             throw new IllegalArgumentException(
-                    ("timeline %s did not exist at %s: its store was restored at %s;"
-                                    + " choose an earlier timeline")
+                    (timeline.isOfReplica()
+                                    ? "timeline %s does not cover %s: its replica may have been behind until %s. Omit --line, or restore to a sequence number"
+                                    : "timeline %s did not exist at %s: its store was restored at %s; choose an earlier timeline")
                             .formatted(
                                     timeline.line(),
                                     time(),
@@ -132,6 +133,7 @@ final class TimeSearch {
         return millis >= candidate.timeline.backups().getFirst().knownMillis()
                 || (fork.isExact()
                         ? millis >= fork.millis()
+                                && (last != null || !candidate.timeline.isOfReplica())
                         : last != null && last.millis() > fork.millis());
     }
 
@@ -139,8 +141,14 @@ final class TimeSearch {
         return candidate.bounds.next() != null;
     }
 
-    /** Returns whether the target time is in the period that the timeline's restore rolled back. */
-    private boolean isUndone(Candidate candidate) {
+    /**
+     * Returns whether the timeline's log spans the target time without having its state: a restore
+     * has rolled that back, or a replica may have been behind.
+     */
+    private boolean isMisleading(Candidate candidate) {
+        if (candidate.timeline.isOfReplica()) {
+            return !existed(candidate);
+        }
         Lineage.Fork fork = candidate.timeline.fork();
         Reading last = candidate.bounds.last();
         Reading next = candidate.bounds.next();
@@ -182,7 +190,7 @@ final class TimeSearch {
     private String alternatives(List<Candidate> all) {
         List<Candidate> having =
                 all.stream()
-                        .filter(other -> other.bounds.state() != null && !isUndone(other))
+                        .filter(other -> other.bounds.state() != null && !isMisleading(other))
                         .toList();
         return having.isEmpty()
                 ? ""

@@ -1,10 +1,12 @@
 package dev.logkv.engine.backup;
 
+import dev.logkv.engine.version.StoreIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -54,6 +56,16 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
             timeline.backups.add(backup);
         }
         return List.copyOf(all.values());
+    }
+
+    /**
+     * Returns whether a replica has started it. The times in its log are those at which it applied
+     * the writes, so before the fork they may be much too late.
+     */
+    boolean isOfReplica() {
+        return fork.isExact()
+                && !StoreIds.restoredMillis(backups.getFirst().version().branch())
+                        .equals(OptionalLong.of(fork.millis()));
     }
 
     boolean has(StoredBackup backup) {

@@ -47,8 +47,8 @@ public final class Backups implements AutoCloseable {
      * The state of all backups together.
      *
      * @param stores how many are being backed up
-     * @param pending how many have not been copied since their backup started, or wait for that
-     *     start
+     * @param pending how many have not been copied since their backup started, wait for that start,
+     *     or are not known to be protected by another node
      * @param lagSeconds the greatest lag
      * @param warnings why backups fail or are behind, each on one line
      */
@@ -125,23 +125,27 @@ public final class Backups implements AutoCloseable {
         }
         List<ContinuousBackup.Status> all = new ArrayList<>();
         Duration lag = Duration.ZERO;
+        String reason = "";
         int active = 0;
         long pending = waiting;
         for (Map.Entry<Source, Running> each : running.entrySet()) {
             ContinuousBackup.Status status = each.getValue().backup.status();
             BackupDuty duty = each.getValue().duty;
             all.add(status);
-            Optional<Duration> behind = Optional.of(Duration.ZERO);
-            if (!status.isStandingBy()) {
-                active++;
-                behind = Optional.of(lag(each.getKey(), status));
-                pending += status.hasBackup() ? 0 : 1;
-            } else if (duty != null
-                    && duty.leads()) { // a writer that is down cannot report its lag
-                behind = duty.writersLag();
-                pending += behind.isPresent() ? 0 : 1;
+            active += status.isStandingBy() ? 0 : 1;
+            // The leader is the first to know that a writer is down.
+            Optional<Duration> absence =
+                    status.isStandingBy() && duty != null && duty.leads()
+                            ? duty.writersLag()
+                            : Optional.of(Duration.ZERO);
+            pending += status.hasBackup() && absence.isPresent() ? 0 : 1;
+            Duration behind =
+                    Collections.max(
+                            List.of(lag(each.getKey(), status), absence.orElse(Duration.ZERO)));
+            if (behind.compareTo(lag) > 0) {
+                lag = behind;
+                reason = reason(each.getKey(), status);
             }
-            lag = Collections.max(List.of(lag, behind.orElse(Duration.ZERO)));
         }
         List<String> warnings =
                 oneLine(
@@ -149,13 +153,7 @@ public final class Backups implements AutoCloseable {
                                 Stream.ofNullable(startProblem),
                                 all.stream().flatMap(status -> status.problem().stream())));
         if (warnings.isEmpty() && lag.compareTo(LAG_MAX.plus(target.policy.interval())) > 0) {
-            warnings =
-                    List.of(
-                            (pending > 0
-                                            ? "the store is still being copied, so the backup lacks the writes of the last "
-                                            : "the backup is behind by ")
-                                    + lag.toSeconds()
-                                    + " seconds");
+            warnings = List.of(reason + lag.toSeconds() + " seconds");
         }
         return Optional.of(
                 new Summary(
@@ -170,6 +168,15 @@ public final class Backups implements AutoCloseable {
                         earlierFailures
                                 + all.stream().mapToLong(ContinuousBackup.Status::failures).sum(),
                         warnings));
+    }
+
+    private static String reason(Source source, ContinuousBackup.Status status) {
+        if (status.isStandingBy()) {
+            return "another node backs up shard " + source.shard + ", and is behind by ";
+        }
+        return status.hasBackup()
+                ? "the backup is behind by "
+                : "the store is still being copied, so the backup lacks the writes of the last ";
     }
 
     /** What happened before this node had the shard, such as a restore, does not count. */

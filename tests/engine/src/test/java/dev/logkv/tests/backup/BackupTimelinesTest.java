@@ -32,6 +32,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests backups across timelines: stores that were repaired, replaced, or restored from a pruned
@@ -158,14 +160,25 @@ class BackupTimelinesTest {
     }
 
     /** Pruning must work without free space, since it is how users reclaim space. */
-    @Test
-    void prune_onAFullDevice_makesRoom() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prune_onAFullDevice_makesRoom(boolean hasFilePerBackup) throws IOException {
         home.backups().keepLog(home.path, 1 << 30);
         for (int i = 0; i < 4; i++) {
             write(home, 20);
             home.driver.perform(new StoreAction.Flush());
             write(home, 2);
             home.create();
+        }
+        if (hasFilePerBackup) { // as releases up to 65c3ded7 wrote them
+            SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
+            files.keySet().removeIf(name -> name.startsWith("head-"));
+            for (int backup = 1; backup <= 4; backup++) {
+                String chunk = chunkOf(backup, files);
+                files.put(chunk.replaceFirst("-.*", ".backup"), files.remove(chunk));
+            }
+            BackupFixture.delete(fs, BACKUPS);
+            DamagedStore.write(fs, BACKUPS, files);
         }
         try (Directory directory = fs.openDirectory(BACKUPS)) {
             fs.limit(directory.deviceBytes() - directory.freeBytes());
@@ -175,7 +188,12 @@ class BackupTimelinesTest {
             assertThat(home.backups().prune(keep).bytes()).isPositive();
         }
         fs.limit(Long.MAX_VALUE);
+        Backup.Verified verified = home.backups().verify(ProgressListener.NONE);
+        assertThat(verified.problems()).isEmpty();
+        assertThat(verified.sound()).containsExactly(4L);
+        assertThat(home.backups().prune(1).bytes()).as("left for a later prune").isZero();
         home.check(new RestorePoint.Newest());
+        assertThat(home.create().number()).isEqualTo(5);
         home.close();
     }
 

@@ -369,6 +369,43 @@ class ContinuousBackupTest {
     }
 
     @Test
+    void waitForShardZero_isAFailureOnlyAfterHalfAMinute() {
+        site.put(STORE, "text");
+        lead(writer, 1, 0, STORE);
+        BackgroundBackup waiting =
+                writer.asLeader(leader(new UUID(2, 0), 1, 1)).unstarted(STORE, Policy.DEFAULT);
+
+        site.run(waiting, 5);
+        assertThat(waiting.status().failures()).isZero();
+        assertThat(waiting.status().problem()).isEmpty();
+        assertThat(waiting.status().hasBackup()).isFalse();
+        site.run(waiting, 1);
+        assertThat(waiting.status().problem().orElseThrow()).contains("waiting for shard 0");
+        waiting.finish();
+    }
+
+    @Test
+    void takeover_readsTheHeadOnce() {
+        site.put(STORE, "text");
+        once(writer, STORE);
+        String head = bucket.objects.lastKey();
+        List<Object> reads = new ArrayList<>();
+        BackupStorage counting =
+                Interception.of(
+                        BackupStorage.class,
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("get")) {
+                                reads.add(arguments[0]);
+                            }
+                            return Interception.call(bucket.client(), method, arguments);
+                        });
+
+        assertThat(once(site.backups(counting), STORE)).isEmpty();
+
+        assertThat(reads).containsOnlyOnce(head);
+    }
+
+    @Test
     void manualBackup_thatCannotRelease_saysSo_andIsOutwaited() {
         site.put(STORE, "one");
         BackgroundBackup backup = reader.unstarted(STORE, Policy.DEFAULT);

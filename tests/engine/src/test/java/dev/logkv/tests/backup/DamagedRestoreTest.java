@@ -97,6 +97,29 @@ class DamagedRestoreTest {
     }
 
     @Test
+    void restore_overASlowLink_repeatsADownloadThatBreaksAfterTwentyMinutes() {
+        backUpManyFiles();
+        BackupRepository slow =
+                site.backups(
+                        Interception.of(
+                                BackupStorage.class,
+                                (_, method, arguments) -> {
+                                    if (method.getName().equals("get")
+                                            && arguments[0].toString().endsWith(".table")) {
+                                        site.scheduler.advance(20 * BackupSite.MINUTE);
+                                        if (!downloads.contains(arguments[0].toString())) {
+                                            downloads.add(arguments[0].toString());
+                                            throw new BackupStorage.Unavailable("reset", null);
+                                        }
+                                    }
+                                    return Interception.call(bucket.client(), method, arguments);
+                                }));
+
+        assertThat(site.newestText(slow)).isEqualTo("text");
+        assertThat(downloads).isNotEmpty();
+    }
+
+    @Test
     void restore_afterALongerOutage_downloadsOnlyWhatItLacksOrIsCorrupt() throws IOException {
         backUpManyFiles();
         site.newestText(unavailableWhile(() -> false));

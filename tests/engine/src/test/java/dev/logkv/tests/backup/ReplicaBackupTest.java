@@ -6,6 +6,8 @@ import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.Backup;
+import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
@@ -13,7 +15,10 @@ import dev.logkv.LogKV;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -131,14 +136,7 @@ class ReplicaBackupTest {
         assertThat(bucket.objects.keySet()).filteredOn(name -> name.endsWith(".table")).hasSize(1);
         assertThat(site.textAt(root.shard(0), before)).isEqualTo("as a follower");
         assertThat(site.textAt(root.shard(0), after)).isEqualTo("restarted");
-        assertThatThrownBy(() -> site.textAt(root.shard(0), between))
-                .hasMessageContaining("do not cover");
-        assertThat(root.shard(0).list().spans())
-                .hasSize(2)
-                .noneMatch(
-                        span ->
-                                span.first().toEpochMilli() < between
-                                        && between < span.last().toEpochMilli());
+        assertRefused(between);
     }
 
     @Test
@@ -151,9 +149,105 @@ class ReplicaBackupTest {
 
         site.run(writer, 1);
 
-        assertThatThrownBy(() -> site.textAt(root.shard(0), behind))
-                .hasMessageContaining("do not cover");
+        assertRefused(behind);
         writer.finish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void successor_coversTheTimeSinceItsPredecessor_onlyIfItWasCurrent(boolean wasBehind) {
+        BackgroundBackup writer = startAndDepose(root);
+        BackgroundBackup leader = start(root, second, COPY);
+        long earlier = site.put(STORE, "only the writer has it");
+        writer.finish();
+        long between = site.put(COPY, "without a writer");
+        second.lapses += wasBehind ? 1 : 0;
+        second.hasLostWriter = true;
+
+        site.run(leader, 1);
+        leader.finish();
+
+        assertThat(site.textAt(root.shard(0), earlier)).isEqualTo("only the writer has it");
+        assertThatThrownBy(() -> site.text(root.shard(0), new RestorePoint.AtTime(earlier), 2))
+                .hasMessageContaining("may have been behind");
+        if (wasBehind) {
+            assertRefused(between);
+        } else {
+            assertThat(site.textAt(root.shard(0), between)).isEqualTo("without a writer");
+        }
+    }
+
+    @Test
+    void writerThatRestartsDuringEachFirstUpload_protectsNothing_andIsReplaced() {
+        site.put(STORE, "text");
+        site.copy(STORE, COPY);
+        BackupRepository interrupted =
+                site.backups(
+                        Interception.of(
+                                BackupStorage.class,
+                                (_, method, arguments) -> {
+                                    if (method.getName().equals("put")) {
+                                        throw new IOException("interrupted");
+                                    }
+                                    return Interception.call(bucket.client(), method, arguments);
+                                }));
+        BackgroundBackup leader = root.asReplica(second).unstarted(COPY, Policy.DEFAULT);
+        first.leads = true;
+        for (int restarts = 0; restarts <= 2; restarts++) {
+            assertThat(leader.status().isStandingBy()).isTrue();
+            assertThat(leader.status().hasBackup()).isFalse();
+            BackgroundBackup writer = interrupted.asReplica(first).unstarted(STORE, Policy.DEFAULT);
+            site.run(writer, 1);
+            writer.finish();
+            first.leads = false;
+            second.leads = true;
+            site.run(leader, 10);
+        }
+
+        assertThat(leader.status().isStandingBy()).isFalse();
+        assertThat(leader.status().hasBackup()).isTrue();
+        leader.finish();
+        assertThat(site.newestText(root.shard(0))).isEqualTo("text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 6})
+    void standby_showsWhetherTheWriterStillCopies(int stalenessSeconds) {
+        BackgroundBackup writer = startAndDepose(root);
+        second.staleness = Duration.ofSeconds(stalenessSeconds);
+        BackgroundBackup standby = start(root, second, COPY);
+        for (int i = 0; i < 200; i++) {
+            site.run(writer, 1);
+            var _ = standby.round();
+            assertThat(standby.status().hasBackup()).isTrue();
+            assertThat(standby.status().lag()).isZero();
+        }
+
+        site.run(standby, 95);
+        assertThat(standby.status().hasBackup()).isFalse();
+        assertThat(standby.status().lag()).isGreaterThan(Duration.ofSeconds(90));
+
+        site.run(writer, 1);
+        site.run(standby, 6);
+        assertThat(standby.status().hasBackup()).isTrue();
+        assertThat(standby.status().isStandingBy()).isTrue();
+        standby.finish();
+        writer.finish();
+    }
+
+    /** Checks that a time is in no span, and is restored from no timeline. */
+    private void assertRefused(long millis) {
+        BackupRepository shard = root.shard(0);
+        assertThatThrownBy(() -> site.textAt(shard, millis))
+                .hasMessageContaining("do not cover")
+                .hasMessageNotContaining("--line");
+        assertThat(shard.list().spans()).hasSize(2);
+        for (Backup.Span span : shard.list().spans()) {
+            assertThat(span.first().toEpochMilli() < millis && millis < span.last().toEpochMilli())
+                    .isFalse();
+            assertThatThrownBy(() -> site.text(shard, new RestorePoint.AtTime(millis), span.line()))
+                    .hasMessageContaining("not cover");
+        }
     }
 
     @Test
@@ -183,8 +277,7 @@ class ReplicaBackupTest {
 
         assertThat(writer.status().lag()).isLessThan(Duration.ofSeconds(2));
         assertThat(site.textAt(root.shard(0), site.clock.millis() - 2_000)).isEqualTo("caught up");
-        assertThatThrownBy(() -> site.textAt(root.shard(0), behind))
-                .hasMessageContaining("do not cover");
+        assertRefused(behind);
         writer.finish();
     }
 

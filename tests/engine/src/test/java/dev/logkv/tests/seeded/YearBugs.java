@@ -42,8 +42,8 @@ final class YearBugs {
                         "return true"),
                 bug(
                         "a staging copy passes for production",
-                        "backup/Admission.java",
-                        "series.location().isSamePlace(location)",
+                        "backup/Ownership.java",
+                        "series.location().isSamePlace(store.location)",
                         "true"),
                 bug(
                         "forced backups push out scheduled ones",
