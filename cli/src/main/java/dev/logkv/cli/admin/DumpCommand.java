@@ -26,8 +26,8 @@ import picocli.CommandLine.ParentCommand;
                     + " segment with relocated large values. NUMBER.table is a sorted table"
                     + " (SSTable). NUMBER.manifest lists the tables of the store; the one with"
                     + " the highest number is current. NAME.hold pins log segments for a"
-                    + " consumer. NUMBER.backup lists the files of a backup. A copy of a file"
-                    + " may have any name.",
+                    + " consumer. In a backup directory, each file that ends in .backup lists the"
+                    + " files of one backup. A copy of a file may have any name.",
             "The last lines report where the records end, and why. For a table, they"
                     + " confirm that every part is intact."
         },
