@@ -8,8 +8,8 @@ module dev.logkv.cli {
     requires tools.jackson.core;
     requires static org.jspecify;
 
-    // only for 'serve', 'cluster', 'migrate', 'compact --server' and 'demo --cluster', for which
-    // the launcher adds them
+    // only for 'serve', 'cluster', 'migrate', 'compact --server', 'demo --cluster' and a cluster's
+    // backups, for which the launcher adds them
     requires static dev.logkv.server;
     requires static java.logging;
     requires static jdk.management;

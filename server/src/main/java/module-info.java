@@ -27,4 +27,5 @@ module dev.logkv.server {
 
     uses dev.logkv.server.spi.ClusterProvider;
     uses dev.logkv.server.spi.InterpreterProvider;
+    uses dev.logkv.server.spi.ReplicaReader;
 }

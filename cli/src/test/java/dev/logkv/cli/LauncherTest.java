@@ -112,7 +112,7 @@ class LauncherTest {
     }
 
     @Test
-    void classPath_withRatis_isOnlyForServers() throws Exception {
+    void classPath_withRatis_isForServers() throws Exception {
         String unsafe = "--sun-misc-unsafe-memory-access=allow";
         for (String command : List.of("serve", "demo --cluster")) {
             List<String> arguments = run(Map.of(), command.split(" "));
@@ -129,6 +129,21 @@ class LauncherTest {
 
             assertThat(arguments).as(command).doesNotContain(unsafe, "-cp");
             assertThat(modulePath(arguments)).doesNotContainAnyElementsOf(NODE_JARS);
+        }
+    }
+
+    @Test
+    void backupAndRestore_getTheClustersJars_onlyIfTheyMayReadAShard() throws Exception {
+        Path node = checkout.resolve("node");
+        Path store = Files.createDirectories(node.resolve("shards/0/store"));
+        for (String command :
+                List.of("backup " + node, "backup " + store, "restore " + node, "restore s3://b")) {
+            assertThat(entries(run(Map.of(), command.split(" ", 2)), "-cp"))
+                    .as(command)
+                    .containsAll(NODE_JARS);
+        }
+        for (String command : List.of("backup", "restore")) {
+            assertThat(run(Map.of(), command, "from", "to")).doesNotContain("-cp");
         }
     }
 

@@ -16,6 +16,8 @@ import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.cli.option.SizeConverter;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.server.spi.ReplicaReader;
+import dev.logkv.server.spi.SlotRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +142,10 @@ public final class BackupCommand implements Callable<Integer> {
         List<Integer> earlier = repository.shards();
         if (shards.equals(List.of(0))
                 && earlier.isEmpty()
-                && ShardState.of(NodeLayout.store(node, 0)).hasAllSlots()) {
+                && ReplicaReader.load()
+                        .shard(NodeLayout.store(node, 0))
+                        .slots()
+                        .equals(SlotRange.ALL)) {
             return backUp(NodeLayout.store(node, 0), repository);
         }
         if (follow) {

@@ -6,6 +6,8 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.engine.tool.EngineTools;
+import dev.logkv.server.spi.ReplicaReader;
+import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -49,7 +51,16 @@ public final class ClusterRestore {
 
     private static final String STAGING = "shards.tmp-restore";
 
-    private record Part(Backup source, Backup.Restored restored, ShardState state) {}
+    private record Part(Backup source, Backup.Restored restored, ReplicaReader.Shard state) {
+        Part(Backup source, Backup.Restored restored) {
+            this(source, restored, ReplicaReader.load().shard(restored.store()));
+        }
+
+        /** Returns the slot after its last. */
+        int endSlot() {
+            return state.slots().last() + 1;
+        }
+    }
 
     private final Backup repository;
     private final Path target;
@@ -187,7 +198,7 @@ public final class ClusterRestore {
         if (time == null) {
             warnOfOldShards();
         }
-        for (int slot = firstMissingSlot(); slot < ShardState.SLOTS; slot = firstMissingSlot()) {
+        for (int slot = firstMissingSlot(); slot < Topology.SLOTS; slot = firstMissingSlot()) {
             parts.put(freeNumber(), standIn(slot));
         }
     }
@@ -227,15 +238,10 @@ public final class ClusterRestore {
         Backup source = repository.shard(shard);
         Set<Integer> lines = new HashSet<>();
         List<Backup.Entry> backups =
-                firstMissingSlot() < ShardState.SLOTS ? source.list().backups() : List.of();
+                firstMissingSlot() < Topology.SLOTS ? source.list().backups() : List.of();
         for (Backup.Entry backup : backups.reversed()) {
             if (lines.add(backup.line()) && (time == null || !backup.time().isAfter(time))) {
-                Path store = nextStore();
-                var part =
-                        new Part(
-                                source,
-                                source.restore(store, backup.number()),
-                                ShardState.of(store));
+                var part = new Part(source, source.restore(nextStore(), backup.number()));
                 if (part.state.cluster().equals(cluster) && part.state.number() == shard) {
                     parts.put(shard, part);
                     news.accept(
@@ -243,7 +249,7 @@ public final class ClusterRestore {
                                     .formatted(shard, backup.time()));
                     return;
                 }
-                delete(store);
+                delete(part.restored.store());
             }
         }
         news.accept(
@@ -260,12 +266,9 @@ public final class ClusterRestore {
         try {
             Backup.Restored restored =
                     until == null ? source.restore(store) : source.restoreUntil(store, until);
-            return new Part(source, restored, ShardState.of(store));
+            return new Part(source, restored);
         } catch (IllegalArgumentException e) {
-            // A replica's later timeline has the writes of a gap, but with the wrong times.
-            String reason =
-                    String.valueOf(e.getMessage()).replaceFirst("\\. The log of timeline .*", "");
-            throw new IllegalArgumentException(source.location() + ": " + reason, e);
+            throw new IllegalArgumentException(source.location() + ": " + e.getMessage(), e);
         }
     }
 
@@ -284,10 +287,13 @@ public final class ClusterRestore {
     }
 
     private int firstMissingSlot() {
-        return IntStream.range(0, ShardState.SLOTS)
-                .filter(slot -> parts.values().stream().noneMatch(part -> part.state.has(slot)))
+        return IntStream.range(0, Topology.SLOTS)
+                .filter(
+                        slot ->
+                                parts.values().stream()
+                                        .noneMatch(part -> part.state.slots().contains(slot)))
                 .findFirst()
-                .orElse(ShardState.SLOTS);
+                .orElse(Topology.SLOTS);
     }
 
     private Part standIn(int slot) throws IOException {
@@ -296,12 +302,11 @@ public final class ClusterRestore {
         }
         for (Part parent : parts.values()) {
             Instant split = parent.state.split();
-            Part earlier =
-                    parent.state.endSlot() == slot && split != null ? before(parent, split) : null;
+            Part earlier = parent.endSlot() == slot && split != null ? before(parent, split) : null;
             if (earlier != null) {
                 news.accept(
                         "the shard with the slots %s-%s has no backup of that time, so they are restored as of its split at %s"
-                                .formatted(slot, earlier.state.endSlot() - 1, split));
+                                .formatted(slot, earlier.endSlot() - 1, split));
                 return earlier;
             }
         }
@@ -314,12 +319,12 @@ public final class ClusterRestore {
         if (!allowsStaleSlots && split.plus(AGE_MAX).isBefore(lastUse(parent.source, time))) {
             throw CommandFailure.unusable(
                     "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots'"
-                            .formatted(parent.state.endSlot(), split));
+                            .formatted(parent.endSlot(), split));
         }
         for (int millis : BEFORE_SPLIT_MILLIS) {
             try {
                 Part earlier = restore(parent.source, split.minusMillis(millis));
-                if (earlier.state.has(parent.state.endSlot())
+                if (earlier.state.slots().contains(parent.endSlot())
                         && earlier.state.cluster().equals(parent.state.cluster())) {
                     return earlier;
                 }

@@ -2,6 +2,7 @@ package dev.logkv.cli.backup;
 
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
+import dev.logkv.server.spi.Topology;
 import java.security.KeyException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ final class ShardSurvey {
                 covered.set(leader.firstSlot(), leader.lastSlot() + 1);
             }
         }
-        if (cluster != null && covered.nextClearBit(0) < ShardState.SLOTS) {
+        if (cluster != null && covered.nextClearBit(0) < Topology.SLOTS) {
             problems.add(
                     "no backup of the cluster %s has the slot %s"
                             .formatted(cluster, covered.nextClearBit(0)));

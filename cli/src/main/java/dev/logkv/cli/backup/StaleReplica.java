@@ -4,22 +4,17 @@ import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.server.spi.ReplicaReader;
+import dev.logkv.server.spi.SlotRange;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Warns if a store is a replica that may lack its cluster's recent writes. It reads the node's
- * {@code progress} file; see docs/format/cluster.md. Not thread-safe.
- */
+/** Warns if a store is a replica that may lack its cluster's recent writes. Not thread-safe. */
 final class StaleReplica {
     /** Longer than an election, or than the reports of a large cluster take. */
     private static final Duration AGE_MAX = Duration.ofSeconds(20);
@@ -27,7 +22,7 @@ final class StaleReplica {
     private final Path store;
     private final Streams streams;
     private boolean hasWarned;
-    private int endSlot = ShardState.SLOTS;
+    private int lastSlot = Integer.MAX_VALUE;
     private Instant slotsChecked = Instant.EPOCH;
 
     StaleReplica(Path store, Streams streams) {
@@ -62,18 +57,18 @@ final class StaleReplica {
         }
         slotsChecked = Instant.now();
         try {
-            ShardState state = ShardState.of(store);
-            if (needsAllSlots && !state.hasAllSlots()) {
+            ReplicaReader.Shard state = ReplicaReader.load().shard(store);
+            if (needsAllSlots && !state.slots().equals(SlotRange.ALL)) {
                 throw CommandFailure.unusable(
                         "the cluster's only shard was split at %s, so only earlier points in time have all keys. Back up all shards with 'logkv serve --backup'"
                                 .formatted(state.split()));
             }
-            if (state.split() != null && state.endSlot() < endSlot) {
+            if (state.split() != null && state.slots().last() < lastSlot) {
                 streams.say(
                         "warning: the shard in %s was split, so this backup covers only the slots %s. Back up the new shard too, or the whole cluster with 'logkv serve --backup'"
                                 .formatted(store, state.slots()));
             }
-            endSlot = state.endSlot();
+            lastSlot = state.slots().last();
         } catch (LogKVException | IllegalArgumentException replaced) {
             // The backup itself reports a store that stays unreadable.
         }
@@ -86,31 +81,32 @@ final class StaleReplica {
     private boolean isReplica() {
         return store.endsWith("store")
                 && store.startsWith(node().resolve("shards"))
-                && NodeLayout.isNode(node());
+                && NodeLayout.isNode(node())
+                && shard().matches("[0-9]{1,5}");
+    }
+
+    private String shard() {
+        return store.getName(store.getNameCount() - 2).toString();
     }
 
     private @Nullable String problem() {
         if (!isReplica()) {
             return null;
         }
-        String progress;
+        Instant current;
         try {
-            progress =
-                    Files.readString(
-                            node().resolve("node", "progress"), StandardCharsets.ISO_8859_1);
+            current =
+                    ReplicaReader.load()
+                            .lastCurrent(node(), Integer.parseInt(shard()))
+                            .orElse(null);
         } catch (NoSuchFileException _) {
             return null; // the node runs an earlier release
         } catch (IOException e) {
             return "has an unknown age (" + e + ")";
         }
-        String shard = store.getName(store.getNameCount() - 2).toString();
-        Matcher line =
-                Pattern.compile("(?m)^ *" + Pattern.quote(shard) + " +([1-9]\\d{0,14})$")
-                        .matcher(progress);
-        if (!line.find()) {
+        if (current == null) {
             return "has not caught up since its node started";
         }
-        Instant current = Instant.ofEpochMilli(Long.parseLong(line.group(1)));
         return Duration.between(current, Instant.now()).abs().compareTo(AGE_MAX) > 0
                 ? "was last up to date at " + current.truncatedTo(ChronoUnit.SECONDS)
                 : null;

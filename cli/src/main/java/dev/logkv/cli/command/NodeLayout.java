@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The layout of a cluster node's directory, which its backups mirror. The names repeat the
- * cluster's, whose classes only {@code serve} has. Format: docs/format/cluster.md.
+ * cluster's, whose classes most commands lack. Format: docs/format/cluster.md.
  */
 public final class NodeLayout {
     private static final String SHARDS = "shards";

@@ -9,6 +9,7 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.NodeLayout;
+import dev.logkv.server.spi.ReplicaReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ class ClusterRestoreTest {
                     .put(
                             "applied".getBytes(StandardCharsets.UTF_8),
                             ByteBuffer.allocate(77)
+                                    .put((byte) 1)
                                     .putLong(9, cluster)
                                     .putInt(17, shard)
                                     .putInt(69, first)
@@ -98,7 +100,10 @@ class ClusterRestoreTest {
         Files.move(root.resolve("old"), first);
 
         assertThat(restore("target").err()).contains("shard 1 is restored as of");
-        assertThat(ShardState.of(NodeLayout.store(root.resolve("target"), 1)).cluster())
+        assertThat(
+                        ReplicaReader.load()
+                                .shard(NodeLayout.store(root.resolve("target"), 1))
+                                .cluster())
                 .isEqualTo(new UUID(0, 1));
     }
 
@@ -113,7 +118,10 @@ class ClusterRestoreTest {
     @Test
     void missingOrMisplacedShard_failsVerification_andNoOldSplitStandsIn() throws IOException {
         try (LogKV db = LogKV.open(root.resolve("store0"))) {
-            db.bucket("cluster.state").put("split".getBytes(StandardCharsets.UTF_8), new byte[9]);
+            db.bucket("cluster.state")
+                    .put(
+                            "split".getBytes(StandardCharsets.UTF_8),
+                            ByteBuffer.allocate(9).put((byte) 1).array());
         }
         Path backups = root.resolve("backups");
         backUp(1, 0, 0, 8_191);

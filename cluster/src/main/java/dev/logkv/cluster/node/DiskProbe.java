@@ -11,12 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Writes and fsyncs a small file every second, on a thread of its own, so that a slow or hung disk
@@ -38,9 +41,20 @@ final class DiskProbe implements AutoCloseable {
     DiskProbe(NodeDirectory directory, ClusterView view, NodeClock clock) {
         this.view = view;
         this.clock = clock;
-        file = directory.node().resolve("progress");
+        file = NodeDirectory.progressFile(directory.root());
         problems = new Problems(clock);
         usableBytes = directory.node().toFile().getUsableSpace();
+    }
+
+    /** Implements {@link dev.logkv.server.spi.ReplicaReader#lastCurrent}. */
+    static Optional<Instant> lastCurrent(Path root, int shard) throws IOException {
+        return Pattern.compile("(?m)^ *" + shard + " +([1-9]\\d{0,14})$")
+                .matcher(
+                        Files.readString(
+                                NodeDirectory.progressFile(root), StandardCharsets.ISO_8859_1))
+                .results()
+                .findFirst()
+                .map(line -> Instant.ofEpochMilli(Long.parseLong(line.group(1))));
     }
 
     void start() {

@@ -57,6 +57,10 @@ final class NodeDirectory implements Closeable {
         return Files.exists(candidateFile(root)) && Files.exists(charterFile(root));
     }
 
+    static Path progressFile(Path root) {
+        return root.resolve("node").resolve("progress");
+    }
+
     Path root() {
         return root;
     }

@@ -9,6 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.ShardId;
@@ -18,6 +19,7 @@ import dev.logkv.cluster.raft.LogEntry;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.ReplicaReader;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting.Leftovers;
 import java.lang.System.Logger.Level;
@@ -206,6 +208,23 @@ public final class ReplicaStore implements AutoCloseable {
     public static Applied.@Nullable Stored stored(LogKV store) {
         byte[] bytes = read(store, APPLIED_KEY);
         return bytes == null ? null : Applied.Stored.decode(bytes);
+    }
+
+    /** Implements {@link ReplicaReader#shard}. */
+    public static ReplicaReader.Shard describe(LogKV store) {
+        Applied.Stored stored = stored(store);
+        if (stored == null) {
+            return new ReplicaReader.Shard(new UUID(0, 0), 0, SlotRange.ALL, null);
+        }
+        byte[] split = read(store, SPLIT_KEY);
+        return new ReplicaReader.Shard(
+                stored.applied().shard().cluster(),
+                stored.applied().shard().index(),
+                stored.applied().slots(),
+                split == null
+                        ? null
+                        : Instant.ofEpochMilli(
+                                new Decoder(split, "the time of a split").getLong()));
     }
 
     /** Returns the placement in any store, or null if it was never a replica of shard 0. */
