@@ -72,7 +72,9 @@ public final class PemFile {
                                             .generateCertificate(
                                                     new ByteArrayInputStream(decode(block))));
                 } catch (CertificateException e) {
-                    throw bad("has a malformed certificate: " + e.getMessage());
+                    throw bad(
+                            "has a malformed certificate, or one that Java does not support: "
+                                    + e.getMessage());
                 }
             }
         }

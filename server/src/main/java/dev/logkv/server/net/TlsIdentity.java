@@ -3,11 +3,15 @@ package dev.logkv.server.net;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -35,6 +39,7 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
     static TlsIdentity parse(Path certificates, Path key) {
         List<X509Certificate> chain = new PemFile(certificates).certificates();
         PublicKey publicKey = chain.getFirst().getPublicKey();
+        checkSupported(publicKey, certificates);
         PrivateKey privateKey = new PemFile(key).privateKey(publicKey);
         if (privateKey == null || !isPair(privateKey, publicKey)) {
             throw new IllegalArgumentException(
@@ -79,14 +84,44 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         return "TlsIdentity[" + chain.getFirst().getSubjectX500Principal() + "]";
     }
 
+    /** Refuses a key that Java can read, but cannot sign with. It would look like a mismatch. */
+    private static void checkSupported(PublicKey key, Path file) {
+        try {
+            signatureFor(key);
+        } catch (NoSuchAlgorithmException e) {
+            throw unsupported(file, "the algorithm " + key.getAlgorithm(), e);
+        }
+        if (key instanceof ECKey onCurve) {
+            try {
+                KeyPairGenerator.getInstance("EC").initialize(onCurve.getParams());
+            } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
+                throw unsupported(file, "the curve " + onCurve.getParams(), e);
+            }
+        }
+    }
+
+    private static IllegalArgumentException unsupported(Path file, String what, Exception cause) {
+        return new IllegalArgumentException(
+                "the first certificate in %s has a key with %s, which Java does not support for TLS; use RSA, Ed25519, or the curve P-256, P-384 or P-521"
+                        .formatted(file, what),
+                cause);
+    }
+
+    private static Signature signatureFor(PublicKey key) throws NoSuchAlgorithmException {
+        return Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "RSA", "DSA" -> "SHA256with" + key.getAlgorithm();
+                    default -> key.getAlgorithm();
+                });
+    }
+
     private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) {
         if (privateKey instanceof RSAKey a && publicKey instanceof RSAKey b) {
             return a.getModulus().equals(b.getModulus());
         }
         try {
-            String algorithm = publicKey.getAlgorithm();
-            Signature signature =
-                    Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : algorithm);
+            Signature signature = signatureFor(publicKey);
             signature.initSign(privateKey);
             byte[] signed = signature.sign();
             signature.initVerify(publicKey);
