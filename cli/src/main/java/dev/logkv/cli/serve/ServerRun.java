@@ -60,6 +60,7 @@ final class ServerRun {
             throws IOException {
         boolean isMember = ClusterProvider.isMember(store.directory());
         int replicas = NodeLayout.shards(store.directory()).size();
+        RedisFiles.warning(store.directory()).ifPresent(streams::say);
         return ServerSettings.of(given, isMember, replicas, streams, streams::say).memory();
     }
 
@@ -88,6 +89,7 @@ final class ServerRun {
                         context.streams(),
                         ServerLog::warn);
         origins.forEach(ServerLog::info);
+        RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
         if (given.backup.restores) {
             StartupRestore.run(
                     given.backup.repository().orElseThrow(), store.directory(), given.node);

@@ -1,0 +1,65 @@
+package dev.logkv.cli.serve;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the files of a Redis whose directory or volume a server has been given. They are no reason
+ * to refuse the start, because {@code logkv migrate} needs that very server as its target. Only
+ * names count, since the files may belong to another user.
+ */
+final class RedisFiles {
+    private static final String NAMES = "{*.rdb,*.aof,appendonlydir}";
+
+    /** The image keeps the store in this subdirectory of its volume. */
+    private static final String IMAGE_DIRECTORY = "store";
+
+    private static final int FILES_SHOWN = 3;
+
+    private RedisFiles() {}
+
+    /** Returns a warning if there are such files where a server keeps its data. */
+    static Optional<String> warning(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        List<Path> files = new ArrayList<>(filesIn(absolute));
+        Path volume = absolute.getParent();
+        if (volume != null && absolute.endsWith(IMAGE_DIRECTORY)) {
+            files.addAll(filesIn(volume));
+        }
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        // A snapshot beside an append-only file is older than that.
+        String remedy =
+                files.size() == 1 && files.getFirst().toString().endsWith(".rdb")
+                        ? "run 'logkv migrate " + files.getFirst()
+                        : "start Redis on them and run 'logkv migrate redis://REDIS";
+        return Optional.of(
+                "found files of Redis, whose data this server does not read: %s%s. To copy the data, %s redis://THIS-SERVER' before clients write here. Then move the files away to end this warning"
+                        .formatted(
+                                files.stream()
+                                        .limit(FILES_SHOWN)
+                                        .map(Path::toString)
+                                        .collect(Collectors.joining(", ")),
+                                files.size() > FILES_SHOWN ? " and more" : "",
+                                remedy));
+    }
+
+    private static List<Path> filesIn(Path directory) {
+        var files = new ArrayList<Path>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, NAMES)) {
+            entries.forEach(files::add);
+        } catch (IOException | DirectoryIteratorException _) {
+            // The directory may be new, and the server need not be allowed to list its parent.
+        }
+        files.sort(null);
+        return files;
+    }
+}
