@@ -70,6 +70,7 @@
         <jline.version>4.5.0</jline.version>
         <fastcsv.version>4.4.0</fastcsv.version>
         <jackson.version>3.2.4</jackson.version>
+        <hash4j.version>0.31.0</hash4j.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.13.0</lz4.version>

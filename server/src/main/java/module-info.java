@@ -3,6 +3,7 @@
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.logkv.server {
     requires transitive dev.logkv;
+    requires com.dynatrace.hash4j;
     requires dev.logkv.micrometer;
     requires io.netty.buffer;
     requires io.netty.codec;

@@ -3,7 +3,6 @@ package dev.logkv.server.command;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -17,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param last the last key of the range; negative values count from the end
  * @param step the distance between the keys of the range
  * @param countIndex the argument that says how many keys follow it, or 0 if there is none
+ * @param countedStep the distance between the counted keys
  * @param search finds the keys that follow a keyword in a request; null if there are none
  */
 public record KeyPositions(
@@ -24,6 +24,7 @@ public record KeyPositions(
         int last,
         int step,
         int countIndex,
+        int countedStep,
         @Nullable Function<byte[][], List<byte[]>> search) {
     public static final KeyPositions NONE = range(0, 0, 0);
     public static final KeyPositions FIRST = range(1, 1, 1);
@@ -36,7 +37,7 @@ public record KeyPositions(
     public static final String INVALID = "ERR Invalid arguments specified for command";
 
     public static KeyPositions range(int first, int last, int step) {
-        return new KeyPositions(first, last, step, 0, null);
+        return new KeyPositions(first, last, step, 0, 1, null);
     }
 
     /** Returns the positions of the keys that an argument counts. */
@@ -44,9 +45,14 @@ public record KeyPositions(
         return NONE.andCounted(index);
     }
 
+    /** Returns the positions of the keys that an argument counts, each followed by a value. */
+    public static KeyPositions countedPairs(int index) {
+        return new KeyPositions(0, 0, 0, index, 2, null);
+    }
+
     /** Returns these positions plus the keys that an argument counts. */
     public KeyPositions andCounted(int index) {
-        return new KeyPositions(first, last, step, index, search);
+        return new KeyPositions(first, last, step, index, 1, search);
     }
 
     /** Returns these positions plus the key of an option, whose index is 0 if it is absent. */
@@ -60,7 +66,7 @@ public record KeyPositions(
 
     /** Returns these positions plus the keys that a function finds. It may fail the command. */
     public KeyPositions andSearched(Function<byte[][], List<byte[]>> finder) {
-        return new KeyPositions(first, last, step, countIndex, finder);
+        return new KeyPositions(first, last, step, countIndex, countedStep, finder);
     }
 
     /** Returns whether a request may have keys outside the fixed range. */
@@ -81,11 +87,12 @@ public record KeyPositions(
         }
         if (countIndex > 0) {
             long count = Numbers.parseInteger(request[countIndex], INVALID);
-            if (count < 0 || count >= request.length - countIndex) {
+            if (count < 0 || count > (request.length - countIndex - 1) / countedStep) {
                 throw new CommandException(INVALID);
             }
-            keys.addAll(
-                    Arrays.asList(request).subList(countIndex + 1, countIndex + 1 + (int) count));
+            for (int i = 0; i < count; i++) {
+                keys.add(request[countIndex + 1 + i * countedStep]);
+            }
         }
         if (search != null) {
             keys.addAll(search.apply(request));

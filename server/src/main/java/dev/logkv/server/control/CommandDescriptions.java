@@ -110,7 +110,13 @@ final class CommandDescriptions {
         }
         if (keys.countIndex() > 0) {
             beginKeySpecification(reply, command, keys.countIndex());
-            writeSearch(reply, "keynum", List.of("keynumidx", "firstkey", "keystep"), 0, 1, 1);
+            writeSearch(
+                    reply,
+                    "keynum",
+                    List.of("keynumidx", "firstkey", "keystep"),
+                    0,
+                    1,
+                    keys.countedStep());
         }
     }
 

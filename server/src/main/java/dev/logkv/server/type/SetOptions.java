@@ -5,16 +5,19 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code SET} and of the commands that accept some of them.
  *
  * @param words the options without an argument, in upper case
  * @param deadline in epoch milliseconds, or {@link Item#NO_DEADLINE}
- * @param expectedIndex the index of the argument of {@code IFEQ}, or 0
+ * @param condition null if the write does not depend on the old value
+ * @param expectedIndex the index of the condition's argument
  */
-public record SetOptions(Set<String> words, long deadline, int expectedIndex) {
-    public static final SetOptions NONE = new SetOptions(Set.of(), Item.NO_DEADLINE, 0);
+public record SetOptions(
+        Set<String> words, long deadline, @Nullable ValueCondition condition, int expectedIndex) {
+    public static final SetOptions NONE = new SetOptions(Set.of(), Item.NO_DEADLINE, null, 0);
 
     /**
      * Parses the arguments from an index on.
@@ -28,11 +31,17 @@ public record SetOptions(Set<String> words, long deadline, int expectedIndex) {
         var words = new HashSet<String>();
         TimeForm form = null;
         int timeIndex = 0;
+        ValueCondition condition = null;
         int expectedIndex = 0;
         for (int i = from; i < call.count(); i++) {
             String word = call.keyword(i);
             TimeForm named = TimeForm.named(word);
-            if (allowed.contains(word) && word.equals("IFEQ")) {
+            ValueCondition compares = allowed.contains(word) ? ValueCondition.named(word) : null;
+            if (compares != null) {
+                if (condition != null && condition != compares) {
+                    throw CommandException.syntax();
+                }
+                condition = compares;
                 expectedIndex = ++i;
             } else if (allowed.contains(word)) {
                 words.add(word);
@@ -46,7 +55,7 @@ public record SetOptions(Set<String> words, long deadline, int expectedIndex) {
         int conditions =
                 (words.contains("NX") ? 1 : 0)
                         + (words.contains("XX") ? 1 : 0)
-                        + (expectedIndex > 0 ? 1 : 0);
+                        + (condition != null ? 1 : 0);
         if (conditions > 1
                 || expectedIndex == call.count()
                 || (form != null && (words.contains("KEEPTTL") || words.contains("PERSIST")))) {
@@ -55,6 +64,7 @@ public record SetOptions(Set<String> words, long deadline, int expectedIndex) {
         return new SetOptions(
                 words,
                 form == null ? Item.NO_DEADLINE : form.positiveDeadline(call, timeIndex),
+                condition,
                 expectedIndex);
     }
 

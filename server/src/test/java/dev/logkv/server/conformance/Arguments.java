@@ -75,6 +75,11 @@ final class Arguments {
                     "000568656c6c6f0a006372df766534200a",
                     "1201020c0c00000002000101816202ff0a00f2fe24002bb1131c");
 
+    /** Those of the strings A and B, also in upper case, and two malformed ones. */
+    private static final List<String> DIGESTS =
+            words(
+                    "d0d496e05c553485 74d3766ca02423f3 D0D496E05C553485 74D3766CA02423F3 not-hexadecimal! 0");
+
     private final Random random;
     private List<String> request = new ArrayList<>();
     private String family = "string";
@@ -156,6 +161,7 @@ final class Arguments {
             case "db" -> pick(DATABASES);
             case "member" -> member();
             case "value" -> value();
+            case "digest" -> pick(DIGESTS);
             case "payload" -> Text.of(HexFormat.of().parseHex(pick(PAYLOADS)));
             case "element" -> letters(random.nextInt(20), 256);
             case "bits" ->

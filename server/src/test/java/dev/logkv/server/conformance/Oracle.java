@@ -38,8 +38,12 @@ final class Oracle {
     static boolean covers(Request request) {
         return switch (request.name()) {
             case "SORT" -> !(sortsWithTies(request) && request.has("STORE"));
+            // Redis accepts NX and XX after a condition on the value, and replies twice to GET with
+            // a digest of the wrong length.
+            case "SET" ->
+                    !String.join(" ", request.words()).matches("(?is).* IFD?(EQ|NE) .* [NX]X( .*)?")
+                            && !(request.has("GET") && hasMalformedDigest(request));
             // Redis negates the rank without checking for overflow.
-            case "SET" -> !String.join(" ", request.words()).matches("(?is).* IFEQ .* [NX]X( .*)?");
             case "LPOS" -> !request.has(Long.toString(Long.MIN_VALUE));
             // Redis allocates memory for as many ids as the count allows.
             case "XAUTOCLAIM" ->
@@ -165,6 +169,14 @@ final class Oracle {
         return reply instanceof Aggregate aggregate
                 ? aggregate.elements().stream().flatMap(e -> leaves(e).stream()).toList()
                 : List.of(reply.toString());
+    }
+
+    private static boolean hasMalformedDigest(Request request) {
+        return IntStream.range(3, request.words().size())
+                .anyMatch(
+                        i ->
+                                request.word(i).matches("(?i)IFD(EQ|NE)")
+                                        && request.word(i + 1).length() != 16);
     }
 
     /** Redis parses a timeout as a long double, and reports one beyond 64 bits as negative. */

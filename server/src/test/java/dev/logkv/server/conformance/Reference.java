@@ -4,6 +4,7 @@ import dev.logkv.server.testing.RespClient.Aggregate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The version of Redis that LogKV is compared with, and how that version differs from 7.2. */
@@ -15,6 +16,8 @@ enum Reference {
 
     private static final Set<String> FIELDS_OF_7_2 =
             Set.of("idle", "seen-time", "inactive", "active-time", "entries-read", "lag");
+
+    private static final Pattern FIELDS_AFTER_7_2 = Pattern.compile("(idmp|pids|iids|nacked)-.+");
 
     private final String version;
 
@@ -75,21 +78,28 @@ enum Reference {
                 .toList();
     }
 
-    /** Removes from a reply the fields that 7.2 has added or corrected. */
+    /** Removes from a reply the fields that this version and 7.2 do not share. */
     Object adapt(Request request, Object reply) {
-        if (this != REDIS_7_0
-                || !request.name().equals("XINFO")
+        if (!request.name().equals("XINFO")
                 || !(reply instanceof Aggregate(char type, List<Object> elements))) {
             return reply;
         }
         var kept = new ArrayList<Object>();
         for (int i = 0; i < elements.size(); i++) {
-            if (elements.get(i) instanceof String name && FIELDS_OF_7_2.contains(name)) {
+            if (elements.get(i) instanceof String name && differsIn(name)) {
                 i++;
             } else {
                 kept.add(adapt(request, elements.get(i)));
             }
         }
         return new Aggregate(type, kept);
+    }
+
+    private boolean differsIn(String field) {
+        return switch (this) {
+            case REDIS_7_0 -> FIELDS_OF_7_2.contains(field);
+            case REDIS_7_2 -> false;
+            case REDIS_8_8 -> FIELDS_AFTER_7_2.matcher(field).matches();
+        };
     }
 }

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 final class Workload {
     private static final Set<String> TAKE_DURATION =
             Set.of("EXPIRE", "PEXPIRE", "SETEX", "PSETEX", "HEXPIRE", "HPEXPIRE", "RESTORE");
-    private static final Set<String> TAKE_TIME_OPTION = Set.of("SET", "GETEX", "HSETEX", "HGETEX");
+    private static final Set<String> TAKE_TIME_OPTION =
+            Set.of("SET", "MSETEX", "GETEX", "HSETEX", "HGETEX");
     private static final Set<String> BLOCKING_ON_LIST =
             Set.of("BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP");
     private static final Set<String> BLOCKING_ON_ZSET = Set.of("BZPOPMIN", "BZPOPMAX", "BZMPOP");
@@ -126,11 +127,15 @@ final class Workload {
             }
             return;
         }
-        if (relative || request.has("EXAT") || request.has("PXAT")) {
-            batch.add(Request.of("PTTL", request.word(1)));
-        }
-        if (relative) {
-            batch.add(Request.of("EXPIREAT", request.word(1), "" + Arguments.FAR_SECONDS, "XX"));
+        // Any word of MSETEX may be a key.
+        for (String key :
+                request.name().equals("MSETEX") ? request.words() : List.of(request.word(1))) {
+            if (relative || request.has("EXAT") || request.has("PXAT")) {
+                batch.add(Request.of("PTTL", key));
+            }
+            if (relative) {
+                batch.add(Request.of("EXPIREAT", key, "" + Arguments.FAR_SECONDS, "XX"));
+            }
         }
     }
 

@@ -25,7 +25,9 @@ public final class StreamCommands {
         group.grow(
                         "xadd",
                         -5,
-                        "key [NOMKSTREAM] ["
+                        "key [NOMKSTREAM] "
+                                + ReferencePolicy.SYNTAX
+                                + " ["
                                 + TrimOptions.SYNTAX
                                 + "] <* | id> field value [field value ...]")
                 .key(WRITE)
@@ -47,7 +49,7 @@ public final class StreamCommands {
                 .key(WRITE)
                 .ordinary(FAST)
                 .runs(StreamCommands::delete);
-        group.write("xtrim", -4, "key " + TrimOptions.SYNTAX)
+        group.write("xtrim", -4, "key " + TrimOptions.SYNTAX + " " + ReferencePolicy.SYNTAX)
                 .key(WRITE)
                 .ordinary()
                 .runs(call -> trim(call, limits));
@@ -58,6 +60,7 @@ public final class StreamCommands {
                 .key(WRITE)
                 .ordinary(FAST)
                 .runs(StreamCommands::setId);
+        StreamDeletions.declare(table);
         StreamReads.declare(table);
         StreamGroupCommands.declare(table);
         StreamPendingCommands.declare(table);
@@ -104,7 +107,7 @@ public final class StreamCommands {
         StreamId id = wanted.after(stream.lastId(), call.now());
         stream.add(id, call.arguments(options.end() + 1), limits);
         StreamTrim trim = options.trim();
-        boolean trimmed = trim != null && stream.trim(trim) > 0;
+        boolean trimmed = trim != null && stream.trim(trim, options.policy()) > 0;
         stream.item().save("xadd");
         if (trimmed) {
             stream.item().notify(Type.STREAM.eventClass(), "xtrim");
@@ -137,9 +140,10 @@ public final class StreamCommands {
     }
 
     private static void trim(Call call, StreamNodeLimits limits) {
-        StreamTrim trim = Objects.requireNonNull(TrimOptions.parse(call, false, limits).trim());
+        TrimOptions options = TrimOptions.parse(call, false, limits);
+        StreamTrim trim = Objects.requireNonNull(options.trim());
         StreamValue stream = StreamArguments.stream(call, 1);
-        replyRemoved(call, stream, stream.trim(trim));
+        replyRemoved(call, stream, stream.trim(trim, options.policy()));
     }
 
     private static void replyRemoved(Call call, StreamValue stream, long count) {

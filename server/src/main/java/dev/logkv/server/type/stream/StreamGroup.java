@@ -8,8 +8,11 @@ import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
+import dev.logkv.server.type.stream.PendingEntries.Pending;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -166,6 +169,22 @@ final class StreamGroup {
         if (served || Math.abs(now - state.seenMillis()) >= SEEN_RESOLUTION_MILLIS) {
             consumers.setTimes(consumer, now, state.activeMillis());
         }
+    }
+
+    /** Removes pending entries and saves the group. Returns the indexes of the ids that it had. */
+    BitSet acknowledge(List<StreamId> ids) {
+        var found = new BitSet();
+        for (int i = 0; i < ids.size(); i++) {
+            Pending entry = pending.get(ids.get(i));
+            if (entry != null) {
+                pending.remove(entry);
+                found.set(i);
+            }
+        }
+        if (!found.isEmpty()) {
+            save();
+        }
+        return found;
     }
 
     /** Adds a consumer that is absent, reports the event, and returns its number. */

@@ -20,6 +20,9 @@ final class StreamNodes {
         boolean drops(long entries, StreamId end);
     }
 
+    /** A node, with an end as for {@link Selector}. */
+    record Node(StreamId end, long entries) {}
+
     static final int ENCODED_BYTES_MAX = 3 * StreamId.BYTES + 5 * Varints.BYTES_MAX;
 
     private final Item item;
@@ -86,12 +89,20 @@ final class StreamNodes {
         tailBytes += bytes;
     }
 
+    /** Returns the node of an entry. */
+    Node of(StreamId id) {
+        if (isInTail(id)) {
+            return new Node(tailEnd, tailEntries);
+        }
+        return id.isAfter(headEnd) ? find(id) : new Node(headEnd, headEntries);
+    }
+
     /** Accounts for the deletion of an entry. */
     void remove(StreamId id) {
-        if (tailEntries > 0 && !tailStart.isAfter(id)) {
+        if (isInTail(id)) {
             tailEntries--;
         } else if (id.isAfter(headEnd)) {
-            Stored node = find(id);
+            Node node = find(id);
             if (node.entries() > 1) {
                 store(node.end(), node.entries() - 1);
             } else {
@@ -110,7 +121,7 @@ final class StreamNodes {
         } else if (closed == 1) {
             headEnd = last;
         } else {
-            Stored node = find(last);
+            Node node = find(last);
             item.elements().delete(node.end().key(StreamKeys.NODE));
             store(last, node.entries());
         }
@@ -122,7 +133,7 @@ final class StreamNodes {
             StreamId first = headEnd.next();
             try (Scan scan = scanFrom(first)) {
                 do {
-                    Stored node = next(scan);
+                    Node node = next(scan);
                     headEnd = node.end();
                     headEntries = node.entries();
                 } while (selector.drops(headEntries, headEnd) && --closed > 0);
@@ -134,10 +145,12 @@ final class StreamNodes {
         }
     }
 
-    private record Stored(StreamId end, long entries) {}
+    private boolean isInTail(StreamId id) {
+        return tailEntries > 0 && !tailStart.isAfter(id);
+    }
 
     /** Returns the stored node of an entry. */
-    private Stored find(StreamId id) {
+    private Node find(StreamId id) {
         try (Scan scan = scanFrom(id)) {
             return next(scan);
         }
@@ -147,11 +160,11 @@ final class StreamNodes {
         return item.elements().scan(StreamId.range(StreamKeys.NODE, id, StreamId.MAX));
     }
 
-    private static Stored next(Scan scan) {
+    private static Node next(Scan scan) {
         if (!scan.next()) {
             throw new IllegalStateException("a stream lacks a node");
         }
-        return new Stored(StreamId.ofKey(scan.key()), Varints.get(ByteBuffer.wrap(scan.value())));
+        return new Node(StreamId.ofKey(scan.key()), Varints.get(ByteBuffer.wrap(scan.value())));
     }
 
     private void store(StreamId end, long entries) {

@@ -40,20 +40,11 @@ final class StreamPendingCommands {
 
     private static void acknowledge(Call call) {
         StreamGroup group = StreamGroup.find(StreamArguments.stream(call, 1), call.argument(2));
-        long count = 0;
-        if (group != null) {
-            for (StreamId id : StreamArguments.ids(call, 3)) {
-                Pending entry = group.pending().get(id);
-                if (entry != null) {
-                    group.pending().remove(entry);
-                    count++;
-                }
-            }
-            if (count > 0) {
-                group.save();
-            }
-        }
-        call.reply().integer(count);
+        call.reply()
+                .integer(
+                        group == null
+                                ? 0
+                                : group.acknowledge(StreamArguments.ids(call, 3)).cardinality());
     }
 
     private static void summarize(Call call) {

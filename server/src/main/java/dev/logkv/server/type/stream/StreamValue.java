@@ -177,33 +177,23 @@ public final class StreamValue {
         return before - length();
     }
 
-    /** Removes the oldest entries, and returns how many. */
-    long trim(StreamTrim trim) {
+    /** Removes the oldest entries that a policy releases, and returns how many. */
+    long trim(StreamTrim trim, ReferencePolicy policy) {
         long before = length();
         if (before == 0 || !trim.removes(before, 1, firstId)) {
             return 0;
         }
-        StreamId[] dropped = {StreamId.MIN};
-        nodes.dropWhile(
-                (entries, end) -> {
-                    boolean drops =
-                            before - length() + entries <= trim.limit()
-                                    && trim.removes(length(), entries, end);
-                    if (drops) {
-                        item.setSize(length() - entries);
-                        dropped[0] = end;
-                    }
-                    return drops;
-                });
-        if (length() == before && trim.isApproximate()) {
-            return 0;
+        if (policy == ReferencePolicy.KEEPREF) {
+            trimAll(trim);
+        } else {
+            var references = new StreamReferences(this, policy);
+            trimAll(trim.ofNodesBefore(references.unreferencedEnd(firstId)));
+            trimReleased(trim, references, before);
+            references.save();
         }
-        if (before - length() > POINT_DELETES_MAX) {
-            item.elements().deleteRange(StreamId.range(StreamKeys.ENTRY, firstId, dropped[0]));
-            firstId = dropped[0];
+        if (length() < before) {
+            update();
         }
-        firstId = trimEntries(trim, dropped[0]);
-        update();
         return before - length();
     }
 
@@ -253,6 +243,64 @@ public final class StreamValue {
     void removeGroup() {
         groupCount--;
         update();
+    }
+
+    /** Trims without regard to the groups, and without reading the nodes that it drops. */
+    private void trimAll(StreamTrim trim) {
+        long before = length();
+        StreamId[] dropped = {StreamId.MIN};
+        nodes.dropWhile(
+                (entries, end) -> {
+                    boolean drops =
+                            before - length() + entries <= trim.limit()
+                                    && trim.removes(length(), entries, end);
+                    if (drops) {
+                        item.setSize(length() - entries);
+                        dropped[0] = end;
+                    }
+                    return drops;
+                });
+        if (length() == before && trim.isApproximate()) {
+            return;
+        }
+        if (before - length() > POINT_DELETES_MAX) {
+            item.elements().deleteRange(StreamId.range(StreamKeys.ENTRY, firstId, dropped[0]));
+            firstId = dropped[0];
+        }
+        firstId = trimEntries(trim, dropped[0]);
+    }
+
+    /**
+     * Trims entry by entry, and steps over those that are kept. As in Redis, it ends with the first
+     * node that is not due as a whole, and before one that could exceed the limit.
+     */
+    private void trimReleased(StreamTrim trim, StreamReferences references, long lengthBefore) {
+        if (length() == 0) {
+            return;
+        }
+        StreamId firstKept = null;
+        StreamId nodeEnd = null;
+        boolean proceeds = true;
+        boolean isNodeDue = true;
+        try (Scan scan = scan(firstId, lastId, false)) {
+            while (proceeds && scan.next()) {
+                StreamId id = StreamId.ofKey(scan.key());
+                if (nodeEnd == null || id.isAfter(nodeEnd)) {
+                    StreamNodes.Node node = nodes.of(id);
+                    proceeds =
+                            isNodeDue && lengthBefore - length() + node.entries() <= trim.limit();
+                    isNodeDue = trim.removes(length(), node.entries(), node.end());
+                    nodeEnd = node.end();
+                }
+                proceeds &= trim.removes(length(), 1, id) && !references.keepsAllFrom(id);
+                if (proceeds && references.release(id)) {
+                    remove(id);
+                } else if (firstKept == null) {
+                    firstKept = id;
+                }
+            }
+        }
+        firstId = firstKept == null ? StreamId.MIN : firstKept;
     }
 
     /**

@@ -2,17 +2,20 @@ package dev.logkv.server.type.stream;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.resp.CommandException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The options that {@code XADD} and {@code XTRIM} share.
  *
  * @param trim null if the stream is not trimmed
+ * @param policy what the trim does about the groups
  * @param creates false for {@code NOMKSTREAM}
  * @param id the argument after the options of {@code XADD}
  * @param end the index of the first argument that is no option
  */
-record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end) {
+record TrimOptions(
+        @Nullable StreamTrim trim, ReferencePolicy policy, boolean creates, NewId id, int end) {
     static final String SYNTAX = "<MAXLEN | MINID> [= | ~] threshold [LIMIT count]";
 
     private static final long NO_LIMIT_GIVEN = -1;
@@ -21,6 +24,7 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end
     static TrimOptions parse(Call call, boolean adds, StreamNodeLimits limits) {
         StreamTrim trim = null;
         long limit = NO_LIMIT_GIVEN;
+        ReferencePolicy policy = null;
         boolean creates = true;
         NewId id = NewId.ANY;
         int i = 2;
@@ -42,14 +46,15 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end
                 trim =
                         option.equals("MAXLEN")
                                 ? new StreamTrim(
-                                        count(call, i, option), StreamId.MIN, isApproximate, 0)
+                                        count(call, i, option), StreamId.MIN, isApproximate)
                                 : new StreamTrim(
                                         Long.MAX_VALUE,
                                         StreamArguments.id(call.argument(i)),
-                                        isApproximate,
-                                        0);
+                                        isApproximate);
             } else if (following > 0 && option.equals("LIMIT")) {
                 limit = count(call, ++i, option);
+            } else if (policy == null && ReferencePolicy.named(option) != null) {
+                policy = ReferencePolicy.named(option);
             } else if (adds && option.equals("NOMKSTREAM")) {
                 creates = false;
             } else if (adds) {
@@ -59,7 +64,12 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end
                 throw CommandException.syntax();
             }
         }
-        return new TrimOptions(limited(trim, limit, adds, limits), creates, id, i);
+        return new TrimOptions(
+                limited(trim, limit, adds, limits),
+                Objects.requireNonNullElse(policy, ReferencePolicy.KEEPREF),
+                creates,
+                id,
+                i);
     }
 
     private static @Nullable StreamTrim limited(
@@ -77,11 +87,7 @@ record TrimOptions(@Nullable StreamTrim trim, boolean creates, NewId id, int end
             return null;
         }
         long entries = limit == NO_LIMIT_GIVEN && trim.isApproximate() ? limits.trimLimit() : limit;
-        return new StreamTrim(
-                trim.lengthMax(),
-                trim.idMin(),
-                trim.isApproximate(),
-                entries > 0 ? entries : Long.MAX_VALUE);
+        return entries > 0 ? trim.limitedTo(entries) : trim;
     }
 
     private static long count(Call call, int index, String option) {

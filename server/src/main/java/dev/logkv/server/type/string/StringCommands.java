@@ -22,11 +22,15 @@ import dev.logkv.server.type.KeyChanges;
 import dev.logkv.server.type.SetOptions;
 import dev.logkv.server.type.Span;
 import dev.logkv.server.type.TimeForm;
+import dev.logkv.server.type.ValueCondition;
+import java.util.Locale;
 import java.util.Set;
 
 /** The commands on strings and on counters, which are strings of digits. */
 public final class StringCommands {
-    private static final Set<String> SET_WORDS = Set.of("NX", "XX", "IFEQ", "GET", "KEEPTTL");
+    private static final Set<String> SET_WORDS =
+            Set.of("NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE", "GET", "KEEPTTL");
+    private static final Set<String> MSETEX_WORDS = Set.of("NX", "XX", "KEEPTTL");
 
     private StringCommands() {}
 
@@ -43,6 +47,11 @@ public final class StringCommands {
                 .ordinary(FAST)
                 .runs(StringCommands::mget);
         group.write("getdel", 2, "key").key(READ_WRITE).ordinary(FAST).runs(StringCommands::getdel);
+        group.read("digest", 2, "key").key(READ).ordinary(FAST).runs(StringCommands::digest);
+        group.write("delex", -2, "key [" + ValueCondition.SYNTAX + "]")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::delex);
         group.write("getex", -2, "key [" + TimeForm.SYNTAX + " | PERSIST]")
                 .key(READ_WRITE)
                 .ordinary(FAST)
@@ -50,7 +59,9 @@ public final class StringCommands {
         group.grow(
                         "set",
                         -3,
-                        "key value [NX | XX | IFEQ expected] [GET] ["
+                        "key value [NX | XX | "
+                                + ValueCondition.SYNTAX
+                                + "] [GET] ["
                                 + TimeForm.SYNTAX
                                 + " | KEEPTTL]")
                 .keys(KeyPositions.FIRST, (request, _) -> permissionOfSet(request))
@@ -80,6 +91,15 @@ public final class StringCommands {
                 .keys(pairs, WRITE)
                 .ordinary()
                 .runs(call -> call.reply().integer(setAll(call, true)));
+        group.grow(
+                        "msetex",
+                        -4,
+                        "numkeys key value [key value ...] [NX | XX] ["
+                                + TimeForm.SYNTAX
+                                + " | KEEPTTL]")
+                .keys(KeyPositions.countedPairs(1), WRITE)
+                .ordinary()
+                .runs(StringCommands::msetex);
         group.read("strlen", 2, "key")
                 .key(ANY)
                 .ordinary(FAST)
@@ -137,6 +157,37 @@ public final class StringCommands {
         KeyChanges.delete(item);
     }
 
+    private static void digest(Call call) {
+        Item item = call.item(1, Type.STRING);
+        if (item.exists()) {
+            call.reply().bulk(new StringValue(item).digest());
+        } else {
+            call.reply().nil();
+        }
+    }
+
+    private static void delex(Call call) {
+        if (call.count() != 2 && call.count() != 4) {
+            throw CommandException.wrongArity(call.command().name());
+        }
+        boolean isConditional = call.count() == 4;
+        Item item = isConditional ? call.item(1) : call.header(1);
+        boolean deletes = true;
+        if (isConditional && item.exists()) {
+            if (item.type() != Type.STRING) {
+                throw new CommandException(
+                        "ERR Key should be of string type if conditions are specified");
+            }
+            ValueCondition condition = ValueCondition.named(call.keyword(2));
+            if (condition == null) {
+                throw new CommandException(
+                        "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+            }
+            deletes = holds(condition, item, call.argument(3));
+        }
+        call.reply().integer(deletes && KeyChanges.delete(item));
+    }
+
     private static void getex(Call call) {
         SetOptions options;
         try {
@@ -158,11 +209,11 @@ public final class StringCommands {
         }
     }
 
-    /** With the option {@code GET} or {@code IFEQ}, {@code SET} also reads its key. */
+    /** With the option {@code GET} or a condition on the value, {@code SET} also reads its key. */
     private static Permission permissionOfSet(byte[][] request) {
         for (int i = 3; i < request.length; i++) {
-            String word = Text.excerpt(request[i]);
-            if (word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ")) {
+            String word = Text.excerpt(request[i]).toUpperCase(Locale.ROOT);
+            if (word.equals("GET") || ValueCondition.named(word) != null) {
                 return READ_WRITE;
             }
         }
@@ -171,11 +222,14 @@ public final class StringCommands {
 
     private static void set(Call call) {
         SetOptions options = SetOptions.parse(call, 3, SET_WORDS);
-        int expected = options.expectedIndex();
-        Item item = options.has("GET") || expected > 0 ? call.item(1, Type.STRING) : call.header(1);
+        ValueCondition condition = options.condition();
+        Item item =
+                options.has("GET") || condition != null
+                        ? call.item(1, Type.STRING)
+                        : call.header(1);
         boolean forbidden =
-                expected > 0
-                        ? !item.exists() || !new StringValue(item).matches(call.argument(expected))
+                condition != null
+                        ? !holds(condition, item, call.argument(options.expectedIndex()))
                         : options.forbids(item.exists());
         if (options.has("GET")) {
             reply(call, item);
@@ -184,15 +238,25 @@ public final class StringCommands {
         } else {
             call.reply().ok();
         }
-        if (forbidden) {
-            return;
+        if (!forbidden) {
+            store(item, call.argument(2), options);
         }
-        if (options.has("KEEPTTL")) {
-            StringValue.update(item, call.argument(2));
-            item.save("set");
-        } else {
-            store(item, call.argument(2), options.deadline());
+    }
+
+    /** Tests a key that is a string or absent. As in Redis, the latter accepts any digest. */
+    private static boolean holds(ValueCondition condition, Item item, byte[] expected) {
+        if (!item.exists()) {
+            return condition.isNegated();
         }
+        if (condition.isOfDigests() && expected.length != StringValue.DIGEST_CHARS) {
+            throw new CommandException("ERR must be exactly 16 hexadecimal characters");
+        }
+        var value = new StringValue(item);
+        boolean equal =
+                condition.isOfDigests()
+                        ? value.digest().equalsIgnoreCase(Text.of(expected))
+                        : value.matches(expected);
+        return equal != condition.isNegated();
     }
 
     private static void setex(Call call, TimeForm form) {
@@ -210,6 +274,34 @@ public final class StringCommands {
     private static void mset(Call call) {
         setAll(call, false);
         call.reply().ok();
+    }
+
+    private static void msetex(Call call) {
+        long pairs = call.integer(1, 1, Integer.MAX_VALUE, "ERR invalid numkeys value");
+        if (2 + 2 * pairs > call.count()) {
+            throw new CommandException("ERR wrong number of key-value pairs");
+        }
+        int end = 2 + 2 * (int) pairs;
+        SetOptions options = SetOptions.parse(call, end, MSETEX_WORDS);
+        boolean isConditional = options.has("NX") || options.has("XX");
+        boolean allowed = true;
+        for (int i = 2; isConditional && allowed && i < end; i += 2) {
+            allowed = !options.forbids(call.header(i).exists());
+        }
+        for (int i = 2; allowed && i < end; i += 2) {
+            Item item = call.header(i);
+            if (options.deadline() == Item.NO_DEADLINE) {
+                store(item, call.argument(i + 1), options);
+            } else {
+                // Redis sends these events in the opposite order to those of SET.
+                StringValue.set(item, call.argument(i + 1));
+                item.setDeadline(options.deadline());
+                item.save();
+                item.notify('g', "expire");
+                item.notify(Type.STRING.eventClass(), "set");
+            }
+        }
+        call.reply().integer(allowed);
     }
 
     private static boolean setAll(Call call, boolean onlyIfAbsent) {
@@ -285,6 +377,15 @@ public final class StringCommands {
     /** A string with pages is too long for a number, and its empty body is not one either. */
     private static byte[] digits(Item item) {
         return item.exists() ? item.body() : Numbers.digits(0);
+    }
+
+    private static void store(Item item, byte[] value, SetOptions options) {
+        if (options.has("KEEPTTL")) {
+            StringValue.update(item, value);
+            item.save("set");
+        } else {
+            store(item, value, options.deadline());
+        }
     }
 
     private static void store(Item item, byte[] value, long deadline) {

@@ -1,11 +1,14 @@
 package dev.logkv.server.type.string;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 
 /**
@@ -19,6 +22,9 @@ public final class StringValue {
 
     /** The size of a page, and of the longest inline string. On disk: never change. */
     public static final int PAGE_BYTES = 8 << 10;
+
+    /** The length of a {@link #digest}. */
+    static final int DIGEST_CHARS = 16;
 
     private final Item item;
 
@@ -111,6 +117,18 @@ public final class StringValue {
             equal = Arrays.equals(read(from, count), 0, count, bytes, from, from + count);
         }
         return equal;
+    }
+
+    /** Returns the string's 64-bit XXH3 hash in hexadecimal, reading one page at a time. */
+    String digest() {
+        HashStream64 hash = Hashing.xxh3_64().hashStream();
+        byte[] page = new byte[Math.min(length(), PAGE_BYTES)];
+        for (int from = 0; from < length(); from += PAGE_BYTES) {
+            int count = Math.min(length() - from, PAGE_BYTES);
+            read(from, count, page, 0);
+            hash.putBytes(page, 0, count);
+        }
+        return HexFormat.of().toHexDigits(hash.getAsLong());
     }
 
     /**

@@ -60,6 +60,96 @@ class StringCommandsTest {
     }
 
     @Test
+    void set_otherConditions_compareTheValueOrItsDigest() {
+        Transcript.expect(
+                server,
+                """
+                SET k A IFDEQ d0d496e05c553485 => nil
+                SET k B IFNE B => +OK
+                SET k A IFNE B GET => B
+                SET k A IFDNE 74d3766ca02423f3 => nil
+                SET k A IFDEQ 74D3766CA02423F3 => +OK
+                SET k B IFDNE 74d3766ca02423f3 GET => A
+                SET k A IFDEQ 12 GET => -ERR must be exactly 16 hexadecimal characters
+                SET k A IFEQ B IFNE A => -ERR syntax error
+                SET k A NX IFNE A => -ERR syntax error
+                GET k => B
+                """);
+    }
+
+    @Test
+    void delex_withACondition_deletesOnlyAStringThatMeetsIt() {
+        Transcript.expect(
+                server,
+                """
+                DELEX k IFNE A => :0
+                MSET k A j B => +OK
+                DELEX k IFEQ B => :0
+                DELEX k IFDNE d0d496e05c553485 => :0
+                DELEX k IFEQ => -ERR wrong number of arguments for 'delex' command
+                DELEX k IF A => -ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE
+                DELEX k IFEQ A => :1
+                DELEX j IFDEQ 74d3766ca02423f3 => :1
+                RPUSH l A => :1
+                DELEX l IFNE A => -ERR Key should be of string type if conditions are specified
+                DELEX l => :1
+                DBSIZE => :0
+                """);
+    }
+
+    /** The digests are those of Redis 8.8. */
+    @Test
+    void digest_ofInlineAndPagedStringsWithGaps_isXxh3() {
+        server.client().call("SET", "empty", "");
+        Transcript.expect(
+                server,
+                """
+                DIGEST k => nil
+                DIGEST empty => 2d06800538d394c2
+                SET k A => +OK
+                DIGEST k => d0d496e05c553485
+                SETRANGE k 30000 B => :30001
+                DIGEST k => 6c288ce2248a5fdd
+                RPUSH l A => :1
+                DIGEST l => WRONGTYPE
+                """);
+    }
+
+    @Test
+    void msetex_setsAllKeysOrNone() {
+        Transcript.expect(
+                server,
+                """
+                MSETEX 2 a 1 b 2 NX PX 50 => :1
+                MSETEX 2 c 3 b 3 NX => :0
+                MSETEX 2 a 3 c 3 XX => :0
+                MSETEX 2 b 4 c 5 KEEPTTL => :1
+                MGET a b c => [1, 4, 5]
+                PTTL b => :50
+                MSETEX 1 b 6 => :1
+                PTTL b => :-1
+                MSETEX 0 a 1 => -ERR invalid numkeys value
+                MSETEX 2 a 1 b => -ERR wrong number of key-value pairs
+                MSETEX 1 a 1 GET => -ERR syntax error
+                MSETEX 1 a 1 EX 0 => -ERR invalid expire time in 'msetex' command
+                COMMAND GETKEYS MSETEX 2 a 1 b 2 EX 5 => [a, b]
+                """);
+    }
+
+    @Test
+    void conditionalWrites_haveEventsOnlyIfTheyWrite() {
+        Transcript.expectEvents(
+                server,
+                """
+                MSETEX 2 k A j B EX 9 => [expire k, set k, expire j, set j]
+                MSETEX 1 k B NX => []
+                SET k B IFNE A => []
+                DELEX k IFNE A => []
+                DELEX k IFEQ A => [del k]
+                """);
+    }
+
+    @Test
     void counters_atTheirLimits_failAndKeepTheValue() {
         server.expect("SET n 9223372036854775806", "+OK");
         server.expect("INCR n", ":9223372036854775807");

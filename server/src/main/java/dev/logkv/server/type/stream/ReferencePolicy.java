@@ -1,0 +1,25 @@
+package dev.logkv.server.type.stream;
+
+import org.jspecify.annotations.Nullable;
+
+/** How a deletion treats the groups that still need an entry, named after the options. */
+enum ReferencePolicy {
+    /** The entry is deleted, and stays pending. */
+    KEEPREF,
+    /** The entry is deleted, and stops being pending. */
+    DELREF,
+    /** The entry is kept until every group has read and acknowledged it. */
+    ACKED;
+
+    static final String SYNTAX = "[KEEPREF | DELREF | ACKED]";
+
+    /** Returns the policy that a keyword names, or null. */
+    static @Nullable ReferencePolicy named(String keyword) {
+        return switch (keyword) {
+            case "KEEPREF" -> KEEPREF;
+            case "DELREF" -> DELREF;
+            case "ACKED" -> ACKED;
+            default -> null;
+        };
+    }
+}
