@@ -125,7 +125,7 @@ class ScriptExecutionTest {
     @Test
     void eval_causingEventsWithoutEnd_meetsTheMemoryLimit() {
         server.connect().run("WATCH a");
-        assertThat(eval("SET a 1\nREPEAT")).startsWith("-OOM");
+        assertThat(eval("SET a 1\nREPEAT")).startsWith("-OOM the memory for keyspace");
         assertThat(eval("PUBLISH c m\nREPEAT")).startsWith("-OOM");
 
         server.expect("DBSIZE", ":0");

@@ -66,6 +66,7 @@ public final class Overlay {
     private long bytes;
     private long workingBytes;
     private long retainedBytes;
+    private long eventBytes;
     private long accesses;
     private long readsLeft = Long.MAX_VALUE;
     private long allowedBytes = Long.MAX_VALUE;
@@ -268,6 +269,7 @@ public final class Overlay {
     public void begin() {
         if (savepoints.isEmpty()) {
             retainedBytes = 0;
+            eventBytes = 0;
             newIds.clear();
         }
         long spilled = spill == null ? 0 : spill.position();
@@ -327,6 +329,18 @@ public final class Overlay {
     public void retain(long moreBytes) {
         retainedBytes += moreBytes;
         reserve(moreBytes);
+    }
+
+    /** Counts an event of the outermost savepoint. Events become output, and have that limit. */
+    public void retainEvent(long moreBytes) {
+        eventBytes += moreBytes;
+        if (eventBytes / 2 > allowedBytes && memoryMeter == null) {
+            throw new Postponed();
+        }
+        if (eventBytes / 2 > commandBytesMax) {
+            throw CommandException.tooLarge(
+                    "the memory for keyspace notifications and invalidations", 2 * commandBytesMax);
+        }
     }
 
     /** Fails the current command at once if writes of at least this size cannot fit. */
