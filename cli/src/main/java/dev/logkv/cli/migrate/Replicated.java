@@ -93,7 +93,7 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
                     request.add(words.subList(next, end).toArray());
                     next = end;
                 }
-                case "NOMKSTREAM" -> request.add(word(next++));
+                case "NOMKSTREAM", "DELREF", "ACKED" -> request.add(word(next++));
                 case "KEEPREF" -> next += 1;
                 case "LIMIT", "IDMPAUTO" -> next += 2;
                 case "IDMP" -> next += 3;
