@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A child process whose output goes to a file. Closing it kills it and its descendants. */
-final class Program implements AutoCloseable {
+public final class Program implements AutoCloseable {
     /** Far longer than any scenario should take, also on a busy machine. */
     private static final long TIMEOUT_SECONDS = 180;
 
@@ -23,7 +23,7 @@ final class Program implements AutoCloseable {
     private final Path log;
 
     /** Starts a process, with a new log in the given directory. */
-    Program(ProcessBuilder builder, Path logs) {
+    public Program(ProcessBuilder builder, Path logs) {
         command = builder.command();
         try {
             String name = Path.of(command.getFirst()).getFileName().toString();
@@ -36,7 +36,7 @@ final class Program implements AutoCloseable {
     }
 
     /** Returns a builder for a command whose words are converted to strings. */
-    static ProcessBuilder command(Object... words) {
+    public static ProcessBuilder command(Object... words) {
         return new ProcessBuilder(Stream.of(words).map(Object::toString).toList());
     }
 

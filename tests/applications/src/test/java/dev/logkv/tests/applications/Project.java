@@ -3,13 +3,15 @@ package dev.logkv.tests.applications;
 import dev.logkv.tests.cluster.harness.Programs;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 
 /** The directories of the scenarios that are written in other languages. */
-final class Project {
+public final class Project {
     /** Debian's packages are visible to this interpreter, but not to others on the path. */
     static final String PYTHON = "/usr/bin/python3";
 
-    private static boolean isBullMqInstalled;
+    private static final Set<String> INSTALLED = new HashSet<>();
 
     private Project() {}
 
@@ -33,8 +35,22 @@ final class Project {
 
     /** Returns BullMQ's directory, with the packages of its lock file installed. */
     static Path bullMq() {
-        Path directory = directory("bullmq");
-        if (!isBullMqInstalled) {
+        return withNpmPackages("bullmq");
+    }
+
+    /** Returns node-redis's directory, with the packages of its lock file installed. */
+    public static Path nodeRedis() {
+        return withNpmPackages("node-redis");
+    }
+
+    public static Path phpRedis() {
+        Program.require("php-redis", "php", "--ri", "redis");
+        return directory("phpredis");
+    }
+
+    private static Path withNpmPackages(String name) {
+        Path directory = directory(name);
+        if (!INSTALLED.contains(name)) {
             Program.require("nodejs", "node", "--version");
             Program.require("npm", "npm", "--version");
             Programs.run(
@@ -45,7 +61,7 @@ final class Project {
                     "--ignore-scripts",
                     "--no-audit",
                     "--prefer-offline");
-            isBullMqInstalled = true;
+            INSTALLED.add(name);
         }
         return directory;
     }

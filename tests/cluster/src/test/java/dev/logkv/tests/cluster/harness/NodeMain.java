@@ -94,6 +94,7 @@ public final class NodeMain {
             case "scripts" -> options.scripts(Boolean.parseBoolean(value));
             case "sentinelName" -> options.sentinelName(value);
             case "notify" -> options.notifyKeyspaceEvents(value);
+            case "localKeyspaceEvents" -> options.localKeyspaceEvents(Boolean.parseBoolean(value));
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
             case "cache" ->
                     options.diskBytesMax(Long.parseLong(value)).evictionPolicy("allkeys-lru");

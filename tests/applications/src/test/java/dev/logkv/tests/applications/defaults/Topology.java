@@ -1,0 +1,8 @@
+package dev.logkv.tests.applications.defaults;
+
+/** How a client finds its servers. */
+enum Topology {
+    STANDALONE,
+    SENTINEL,
+    CLUSTER
+}
