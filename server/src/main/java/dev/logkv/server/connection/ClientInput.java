@@ -119,6 +119,13 @@ public final class ClientInput {
         return pending != null;
     }
 
+    /** Returns whether the held request waits for a shard thread. */
+    public boolean awaitsThread() {
+        return pending != null
+                && pending.request() instanceof Run run
+                && run.place() == Retry.Place.THREAD;
+    }
+
     /** Removes and returns the held request, if there is one. */
     public @Nullable Pending takePending() {
         Pending taken = pending;

@@ -53,9 +53,12 @@ public sealed interface Request {
          * local} commands, for which a {@linkplain ClientSession#copy copy} of its session will do.
          */
         public boolean isShardLocal(ClientSession session) {
-            return slot != Slots.NONE
-                    && session.isCopyable()
-                    && !runs(session, each -> !each.isShardLocal());
+            return slot != Slots.NONE && runsOnCopy(session);
+        }
+
+        /** Returns the same for a request that need not have been routed. */
+        public boolean runsOnCopy(ClientSession session) {
+            return session.isCopyable() && !runs(session, each -> !each.isShardLocal());
         }
 
         public Retry.Place place() {

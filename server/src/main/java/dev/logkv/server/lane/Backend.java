@@ -6,6 +6,7 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
+import dev.logkv.server.storage.Overlay;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,11 @@ public interface Backend {
 
     /** Returns whether the current round must not write, and others change the store meanwhile. */
     boolean isFollower();
+
+    /** Makes a follower's round read one state of the store. */
+    default void isolate(Overlay overlay) {
+        overlay.isolateRound();
+    }
 
     /** Returns the index of its shard; 0 for a standalone store. */
     default int shard() {

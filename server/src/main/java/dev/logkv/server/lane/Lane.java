@@ -1,6 +1,7 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.CacheOnly;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
@@ -104,6 +105,9 @@ public final class Lane implements Owner {
     /** Whether a shard thread has the keyspace, the dispatcher and the reply buffer. */
     private boolean isOffloaded;
 
+    /** Null unless this lane of a standalone server is offloaded. */
+    private @Nullable Overlay earlierState;
+
     private final ArrayDeque<Runnable> afterOffload = new ArrayDeque<>();
 
     private boolean sweepDue;
@@ -152,7 +156,9 @@ public final class Lane implements Owner {
         int shards = cluster == null ? 0 : cluster.topology().shards().size();
         keyspace = new Keyspace(overlay, new SplittableRandom(), shards);
         evictor =
-                node.diskBound().bytesMax() == 0 || backend.store() == null
+                node.diskBound().bytesMax() == 0
+                                || backend.store() == null
+                                || backend instanceof EarlierState
                         ? null
                         : new Evictor(
                                 this,
@@ -201,7 +207,18 @@ public final class Lane implements Owner {
         dispatcher =
                 new Dispatcher(
                         this, savepoints, events, node.acl(), pause, parking, timer, statistics);
-        offload = new Offload(this, dispatcher, tally, timer, clients, failures, roundBytesMax);
+        // A standalone server has only one offload. At the limit itself, the loop gives the error.
+        long shareBytes = cluster == null ? commandBytesMax - 1 : node.limits().shareBytes();
+        offload =
+                new Offload(
+                        this,
+                        dispatcher,
+                        tally,
+                        timer,
+                        clients,
+                        failures,
+                        shareBytes,
+                        roundBytesMax);
         turns =
                 new Turns(
                         this,
@@ -346,6 +363,13 @@ public final class Lane implements Owner {
         scheduleRound();
     }
 
+    /**
+     * Returns the data before the running offload, if {@link EarlierState} may serve it; else null.
+     */
+    public @Nullable Overlay earlierState() {
+        return earlierState;
+    }
+
     /** Runs no further requests. The current round still commits and replies. */
     public void stop() {
         turns.stop();
@@ -355,26 +379,38 @@ public final class Lane implements Owner {
         return isOffloaded;
     }
 
-    /** A request that commits in parts gets a thread even if the node has been given none. */
+    /**
+     * A store with all keys has no other to run beside. But a request that commits in parts gets a
+     * thread in any case, even if the node has been given none.
+     */
     boolean prefersThread(Run request) {
         return request.place() == Retry.Place.THREAD
-                || (request.place() == Retry.Place.ANY && threads.isEnabled());
+                || (keyspace.isPartial()
+                        && threads.isEnabled()
+                        && request.place() == Retry.Place.ANY);
     }
 
     /**
-     * A store with all keys has no other to run beside. Monitors expect one order of execution. A
-     * stall's timer asks the committer for room, as a shard thread would.
+     * Monitors expect one order of execution. A stall's timer asks the committer for room, as a
+     * shard thread would.
      */
     boolean mayOffload(Client client, Run request) {
-        return keyspace.isPartial()
+        return !(backend instanceof EarlierState)
                 && monitors.isEmpty()
                 && !pause.isActive()
                 && isLocal(client, request);
     }
 
-    /** If the shard has split since the request was routed, the dispatcher has it routed again. */
+    /**
+     * If the shard has split since the request was routed, the dispatcher has it routed again. Only
+     * the threads of a cluster have interpreters.
+     */
     boolean isLocal(Client client, Run request) {
-        return request.isShardLocal(client.session()) && request.shard().equals(keyspace.slots());
+        return cluster == null
+                ? request.runsOnCopy(client.session())
+                        && !request.runs(client.session(), each -> each.has(Flag.RUNS_SCRIPT))
+                : request.isShardLocal(client.session())
+                        && request.shard().equals(keyspace.slots());
     }
 
     int shard() {
@@ -449,13 +485,32 @@ public final class Lane implements Owner {
         isOffloaded = true;
         memory.hold(clients.limits().shareBytes());
         offload.begin();
+        if (cluster == null) {
+            freezeEarlierState();
+        }
         threads.run(() -> CacheOnly.run(offload::run), this::endOffload);
+        if (earlierState != null) {
+            loop.execute(turns::routeAgain);
+        }
+    }
+
+    private void freezeEarlierState() {
+        try {
+            earlierState = keyspace.overlay().freeze();
+        } catch (RuntimeException | Error e) {
+            failures.ofCommand(e); // the reads then wait
+        }
     }
 
     private void endOffload() {
         isOffloaded = false;
         try {
             memory.release(clients.limits().shareBytes());
+            Overlay earlier = earlierState;
+            earlierState = null;
+            if (earlier != null) {
+                var _ = earlier.drain();
+            }
             CacheOnly.run(turns::resumeAfterOffload);
             loaders.flush();
         } catch (RuntimeException | Error e) {
@@ -517,7 +572,7 @@ public final class Lane implements Owner {
         keyspace.setMayRaiseLayout(topology == null || topology.format() >= 2);
         dispatcher.updateExpiry();
         if (isFollower()) {
-            keyspace.overlay().isolateRound(); // replication changes the store meanwhile
+            backend.isolate(keyspace.overlay()); // replication changes the store meanwhile
             blocked.rerouteAll();
         } else {
             keyspace.overlay().limitCommits(backend.committer().bytesMax() - marginBytes);

@@ -76,6 +76,7 @@ final class Offload {
             CommandTimer timer,
             Clients clients,
             Failures failures,
+            long shareBytes,
             long roundBytesMax) {
         this.lane = lane;
         this.dispatcher = dispatcher;
@@ -85,7 +86,7 @@ final class Offload {
         this.failures = failures;
         this.roundBytesMax = roundBytesMax;
         keyspace = lane.keyspace();
-        shareBytes = clients.limits().shareBytes();
+        this.shareBytes = shareBytes;
     }
 
     boolean isEmpty() {

@@ -7,6 +7,7 @@ import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
@@ -79,7 +80,25 @@ final class Turns {
     void add(Client client) {
         client.beginQueueing(roundTimer.nanos());
         client.pin(lane);
-        ready.add(client);
+        if (client.input().awaitsThread()) {
+            ready.addFirst(client); // so that no other reply waits for its round
+        } else {
+            ready.add(client);
+        }
+    }
+
+    /** Has the queued clients choose their lane again. */
+    void routeAgain() {
+        List<Client> queued = List.copyOf(ready);
+        ready.clear();
+        for (Client client : queued) {
+            if (client.state() instanceof Queued) {
+                client.beginTurn();
+                client.endTurn();
+            }
+            client.unpin();
+            client.wake();
+        }
     }
 
     void add(Runnable job) {
@@ -267,6 +286,9 @@ final class Turns {
                                         queuedNanos,
                                         run,
                                         Math.max(TURN_COMMANDS_MAX, part)));
+                if (run.place() == Retry.Place.THREAD) {
+                    overlay.markRoundFull();
+                }
                 return false;
             }
             roundCommands++;

@@ -42,7 +42,10 @@
  * </ul>
  *
  * <p>A request that must spill is undone on the loop too, and moves to the next offload, where it
- * may.
+ * may. That also holds with one shard and on a standalone server. The latter meanwhile serves reads
+ * from the state before that offload, in a second lane ({@link
+ * dev.logkv.server.lane.EarlierState}). Nothing of the offload has been acknowledged then, so they
+ * take effect before it.
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a

@@ -34,6 +34,7 @@ public final class Admission implements Intake {
     private final Pause pause;
     private final Statistics statistics;
     private final Failures failures;
+    private final Lanes lanes;
     private final Owner home;
     private final @Nullable Router router;
     private final boolean hasScripts;
@@ -55,6 +56,7 @@ public final class Admission implements Intake {
         this.statistics = statistics;
         this.failures = failures;
         this.hasScripts = hasScripts;
+        this.lanes = lanes;
         home = lanes.home();
         router = lanes.router();
     }
@@ -199,7 +201,7 @@ public final class Admission implements Intake {
         try {
             if (transaction == null || command.has(Flag.NOT_QUEUED)) {
                 return router == null
-                        ? new Pending(request, home)
+                        ? new Pending(request, lanes.standalone(client, command))
                         : router.route(client, request, current);
             }
             if (router != null) {

@@ -1,10 +1,15 @@
 package dev.logkv.server.routing;
 
+import dev.logkv.LogKV;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.CommitMemory;
+import dev.logkv.server.lane.EarlierState;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.lane.Parking;
 import dev.logkv.server.lane.ShardThreads;
@@ -39,6 +44,7 @@ public final class Lanes {
     private final Parking parking;
     private final ShardThreads threads;
     private final Lane home;
+    private final @Nullable LogKV store;
     private final @Nullable Leaders leaders;
     private final @Nullable Switchover switchover;
     private final Map<Integer, Shard> shards = new HashMap<>();
@@ -48,6 +54,10 @@ public final class Lanes {
 
     private final Set<Lane> detached = new HashSet<>();
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+    /** Null until a standalone server serves reads beside a large command. */
+    private @Nullable Lane readers;
+
     private boolean stopRequested;
     private int redirectTicks;
     private boolean stopping;
@@ -59,6 +69,7 @@ public final class Lanes {
      */
     public Lanes(Node node, CommandTable commands, Backend homeBackend) {
         this.node = node;
+        store = homeBackend.store();
         Cluster cluster = node.cluster();
         leaders = cluster == null ? null : new Leaders(cluster, node.clock());
         memory = new CommitMemory(node.loop(), node.limits().commandBytesMax());
@@ -141,6 +152,29 @@ public final class Lanes {
 
     Lane home() {
         return home;
+    }
+
+    /** Returns the lane for a request on a standalone server. */
+    Lane standalone(Client client, Command command) {
+        if (home.earlierState() == null
+                || stopping
+                || !command.isDeferrable()
+                || command.has(Flag.BLOCKING)
+                || client.session().tracker() != null) {
+            return home;
+        }
+        if (readers == null) {
+            readers =
+                    new Lane(
+                            node,
+                            new EarlierState(home, store),
+                            memory,
+                            parking,
+                            threads,
+                            home,
+                            _ -> {});
+        }
+        return readers;
     }
 
     /** Returns a router over these lanes, or null for a standalone server. */

@@ -122,6 +122,13 @@ public final class Overlay {
         snapshot = store == null ? null : new SharedSnapshot(store.snapshot());
     }
 
+    /** Makes the current round read the stored data of a {@linkplain #freeze frozen} overlay. */
+    public void isolateRound(Overlay frozen) {
+        snapshot = Objects.requireNonNull(frozen.snapshot).share();
+        isRefused = frozen.isRefused;
+        refusal = frozen.refusal;
+    }
+
     /**
      * Returns an overlay that keeps the present content of this one, for reads on any one thread.
      * The caller must {@link #drain} it.

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,10 @@ class LargeCommandTest {
 
     /** How many more commits with changes succeed. All later ones fail. */
     private final AtomicLong commitsLeft = new AtomicLong(Long.MAX_VALUE);
+
+    /** Each commit with changes waits for this after it has been applied. */
+    private volatile CompletableFuture<Boolean> mayContinue =
+            CompletableFuture.completedFuture(true);
 
     private volatile boolean appliesFailedCommit;
     private LogKVServer server;
@@ -230,6 +235,31 @@ class LargeCommandTest {
     }
 
     @Test
+    @Timeout(60)
+    void reads_duringALargeCommand_seeTheDataBeforeIt_andWritesWait() {
+        mayContinue = new CompletableFuture<>();
+        try (var other = new RespClient(server.address())) {
+            client.send("ZREMRANGEBYSCORE", "z", 100, 450).flush();
+            try {
+                while (records().isEmpty()) {
+                    Thread.onSpinWait();
+                }
+                assertThat(other.run("ZSCORE z m100")).isEqualTo("100");
+                assertThat(other.list("ZRANGE", "z", 0, -1)).hasSize(MEMBERS);
+                other.send("ZCARD", "z").send("ZADD", "z", 200, "new").send("ZCARD", "z");
+                assertThat(other.read()).isEqualTo(":" + MEMBERS);
+            } finally {
+                mayContinue.complete(true);
+            }
+
+            assertThat(client.read()).isEqualTo(":351");
+            assertThat(other.read(2)).containsExactly(":1", ":250");
+            assertThat(other.run("ZSCORE z m100")).isEqualTo("nil");
+        }
+        assertThat(store.stats().snapshots()).isZero();
+    }
+
+    @Test
     void command_failsAfterItHasSpilled_leavesNothing() {
         IntStream.range(0, 25).forEach(_ -> client.run("RPUSH n" + " 1".repeat(100)));
         client.run("RPUSH n text");
@@ -322,7 +352,12 @@ class LargeCommandTest {
 
     private CompletableFuture<Void> commit(Effects effects, Committer real) {
         if (effects.buckets().isEmpty() || commitsLeft.getAndDecrement() > 0) {
-            return real.commit(effects);
+            return real.commit(effects)
+                    .thenCombine(
+                            effects.buckets().isEmpty()
+                                    ? CompletableFuture.completedFuture(true)
+                                    : mayContinue,
+                            (done, _) -> done);
         }
         if (appliesFailedCommit) {
             appliesFailedCommit = false;

@@ -1,0 +1,61 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.LogKV;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.storage.Overlay;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backend of the lane that serves reads while a standalone server's command commits in parts.
+ * It is a follower of the data as it was before that command, so these reads take effect before it.
+ *
+ * @param writer the lane that runs the command
+ */
+public record EarlierState(Lane writer, @Nullable LogKV store) implements Backend {
+    private static final Committer NO_DATA = new NoData();
+
+    @Override
+    public Committer committer() {
+        return NO_DATA;
+    }
+
+    /** At a later time, a key could expire for a read that the command then keeps. */
+    @Override
+    public long beginRound(long clockMillis, Runnable distrust) {
+        return writer.keyspace().now();
+    }
+
+    @Override
+    public boolean isFollower() {
+        return true;
+    }
+
+    /** Once the command has ended, the round only passes its requests back to the writer. */
+    @Override
+    public void isolate(Overlay overlay) {
+        Overlay earlier = writer.earlierState();
+        if (earlier != null) {
+            overlay.isolateRound(earlier);
+        }
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
+        return NO_DATA.commit(effects);
+    }
+
+    @Override
+    public void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {
+        endRound.run();
+    }
+
+    @Override
+    public Function<Outbox.Dependence, String> errorsOf(Throwable failure) {
+        return _ -> Failures.reply(failure);
+    }
+}
