@@ -2,6 +2,7 @@ package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.cli.migrate.Report.Tally;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,9 +31,6 @@ final class RefusedCommands {
                             + "|index out of range|(hash )?value is not an? |increment |resulting score"
                             + "|The XGROUP subcommand requires|The stream has exhausted"
                             + "|The \\w+ specified in X(ADD|SETID) is (equal or )?smaller))");
-
-    /** How often a command was refused, and why at first. */
-    record Tally(String command, long count, String reason, boolean isAccepted) {}
 
     private final Deployment source;
     private final Destination target;

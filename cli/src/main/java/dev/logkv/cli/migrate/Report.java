@@ -19,6 +19,9 @@ import tools.jackson.core.json.JsonFactory;
 final class Report {
     static final String CONTENT_DIFFERS = "the content differs";
 
+    /** How often a command was refused, and why at first. */
+    record Tally(String command, long count, String reason, boolean isAccepted) {}
+
     /** The kinds of problems. Their names are in the JSON output. */
     enum Kind {
         NOT_COPIED("not copied"),
@@ -62,7 +65,7 @@ final class Report {
             long recopiedKeys,
             long lengthCheckedKeys,
             long cutoverNanos,
-            List<RefusedCommands.Tally> refused) {}
+            List<Tally> refused) {}
 
     private record Mark(Kind kind, UUID subject) {}
 
@@ -214,7 +217,7 @@ final class Report {
         return text.toString();
     }
 
-    private static void write(JsonGenerator json, RefusedCommands.Tally tally) {
+    private static void write(JsonGenerator json, Tally tally) {
         json.writeStartObject();
         json.writeStringProperty("command", tally.command());
         json.writeNumberProperty("count", tally.count());

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -76,13 +77,14 @@ final class TimeSearch {
         Reading state = stateOf(candidate, List.of());
         if (isMisleading(candidate)) {
             throw new IllegalArgumentException(
-                    (timeline.isOfReplica()
+                    String.format(
+                            Locale.ROOT,
+                            timeline.isOfReplica()
                                     ? "timeline %s does not cover %s: its replica may have been behind until %s. Omit --line, or restore to a sequence number"
-                                    : "timeline %s did not exist at %s: its store was restored at %s; choose an earlier timeline")
-                            .formatted(
-                                    timeline.line(),
-                                    time(),
-                                    Instant.ofEpochMilli(timeline.fork().millis())));
+                                    : "timeline %s did not exist at %s: its store was restored at %s; choose an earlier timeline",
+                            timeline.line(),
+                            time(),
+                            Instant.ofEpochMilli(timeline.fork().millis())));
         }
         return state;
     }
