@@ -26,7 +26,9 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
     private static final int ELEMENT_OVERHEAD_BYTES = 64;
 
     /** A value that can be read more than once. Reading it may throw a {@link Refusal}. */
-    sealed interface Value permits Elements, StreamView, Unreadable {}
+    sealed interface Value {}
+
+    record Stream(StreamView view) implements Value {}
 
     /**
      * A string or a flat collection.
@@ -56,7 +58,7 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
                 switch (saved) {
                     case null -> null;
                     case RdbElements elements -> elements.isVoid() ? null : elements(elements);
-                    case RdbStream stream -> new SavedStream(stream, progress);
+                    case RdbStream stream -> new Stream(new SavedStream(stream, progress));
                     case RdbValue.Foreign(String type) -> Unreadable.ofType(type);
                 };
         return new KeyState(name, deadline, value, null);

@@ -67,7 +67,8 @@ final class KeyVerifier {
                 switch (key.value()) {
                     case null -> {}
                     case Elements elements -> compareElements(key, elements);
-                    case StreamView stream -> compareAlone(key, _ -> compareStream(key, stream));
+                    case KeyState.Stream(StreamView stream) ->
+                            compareAlone(key, _ -> compareStream(key, stream));
                     case Unreadable(Refusal refusal) -> throw refusal;
                 }
             } catch (Refusal e) {

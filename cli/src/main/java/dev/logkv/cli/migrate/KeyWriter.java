@@ -54,7 +54,7 @@ final class KeyWriter {
         sendUnchecked(
                 writes -> {
                     for (KeyState key : keys) {
-                        if (key.value() instanceof StreamView stream) {
+                        if (key.value() instanceof KeyState.Stream(StreamView stream)) {
                             copier(key, stream, writes).adjustGroups();
                         }
                         expire(key, writes);
@@ -64,7 +64,7 @@ final class KeyWriter {
 
     /** Reports the part of a key that no target takes, if it has one. */
     void reportLoss(KeyState key) {
-        if (key.value() instanceof StreamView stream && stream.hasProducers()) {
+        if (key.value() instanceof KeyState.Stream(StreamView stream) && stream.hasProducers()) {
             report(
                     Kind.DEGRADED,
                     key,
@@ -101,7 +101,7 @@ final class KeyWriter {
             case null -> {}
             case Elements elements ->
                     forEachPage(key, elements, page -> append(key, elements.type(), page, writes));
-            case StreamView stream -> copier(key, stream, writes).run();
+            case KeyState.Stream(StreamView stream) -> copier(key, stream, writes).run();
             case Unreadable(Refusal refusal) -> throw refusal;
         }
         reportLoss(key);

@@ -141,7 +141,7 @@ final class Reconciler {
 
     /** Consumer groups and field deadlines can differ although every command has succeeded. */
     private static @Nullable Request lengthIfLarge(KeyState key) {
-        if (key.value() instanceof StreamView stream
+        if (key.value() instanceof KeyState.Stream(StreamView stream)
                 && stream.groups().isEmpty()
                 && Long.parseLong(stream.counters().getOrDefault(StreamView.LENGTH, "0"))
                         >= LARGE_COUNT) {

@@ -167,7 +167,7 @@ final class ScannedKeys {
         ValueType type = head.key().valueType();
         if (type == null) {
             return head.key().is("stream")
-                    ? new StreamReader(source, name, progress)
+                    ? new KeyState.Stream(new StreamReader(source, name, progress))
                     : Unreadable.ofType(head.key().type().text());
         }
         Page whole = head.whole();

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A stream that can be read more than once: one in a server, or one in RDB form. */
-non-sealed interface StreamView extends KeyState.Value {
+interface StreamView {
     // The names of the counters in XINFO STREAM.
     String LENGTH = "length";
     String LAST_ID = "last-generated-id";
