@@ -76,7 +76,12 @@ public final class Transaction implements Iterable<Transaction.Queued> {
 
     /** Returns whether it has a command of some kind. */
     public boolean has(Predicate<Command> kind) {
-        return kinds.stream().anyMatch(kind);
+        for (Command command : kinds) {
+            if (kind.test(command)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a request was rejected instead of being queued. */

@@ -260,6 +260,19 @@ class LargeCommandTest {
     }
 
     @Test
+    void algebra_ofOverlappingLargeAndInlineSets_hasExactlyItsMembers() {
+        List<Object> add = new ArrayList<>(List.of("SADD", "t"));
+        IntStream.range(250, 1000).forEach(i -> add.add("m" + i));
+        client.call(add.toArray());
+        client.run("SADD few m1 m999 other");
+
+        assertStored("SINTERSTORE d s t", IntStream.range(250, MEMBERS));
+        assertStored("SDIFFSTORE d t s few", IntStream.range(MEMBERS, 999));
+        client.run("SREM few other");
+        assertStored("SUNIONSTORE d few t s", IntStream.range(0, 1000));
+    }
+
+    @Test
     void command_failsAfterItHasSpilled_leavesNothing() {
         IntStream.range(0, 25).forEach(_ -> client.run("RPUSH n" + " 1".repeat(100)));
         client.run("RPUSH n text");
@@ -318,6 +331,12 @@ class LargeCommandTest {
         for (String command : commands) {
             assertThat(client.read()).isEqualTo(reference.run(command));
         }
+    }
+
+    private void assertStored(String command, IntStream members) {
+        List<String> expected = members.mapToObj(i -> "m" + i).toList();
+        assertThat(client.run(command)).isEqualTo(":" + expected.size());
+        assertThat(client.list("SMEMBERS", "d")).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     private void assertSameData() {

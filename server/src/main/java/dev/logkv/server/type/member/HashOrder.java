@@ -1,6 +1,5 @@
 package dev.logkv.server.type.member;
 
-import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Names;
@@ -17,9 +16,9 @@ abstract sealed class HashOrder implements AutoCloseable {
     private static final int SCAN_BYTES = 1 << 10;
 
     /** Opens a cursor, and counts its memory. */
-    static HashOrder of(Call call, MemberTable table) {
+    static HashOrder of(MemberTable table) {
         Item item = table.item();
-        call.reserve(item.isInline() ? item.size() * Long.BYTES : SCAN_BYTES);
+        item.keyspace().overlay().reserve(item.isInline() ? item.size() * Long.BYTES : SCAN_BYTES);
         return item.isInline() ? new Inline(item) : new Stored(new MemberElements(item));
     }
 

@@ -21,31 +21,35 @@ public final class SetAlgebra {
             List<MemberTable> inputs, long limit, Consumer<byte[]> visitor) {
         List<MemberTable> bySize =
                 inputs.stream().sorted(Comparator.comparingLong(MemberTable::size)).toList();
-        List<MemberTable> others = bySize.subList(1, bySize.size());
+
         long[] count = {0};
-        bySize.getFirst()
-                .forEachWhile(
-                        entry -> {
-                            if (others.stream().allMatch(other -> other.contains(entry.member()))) {
-                                visitor.accept(entry.member());
-                                count[0]++;
-                            }
-                            return count[0] < limit;
-                        });
+        try (var others = new Probes(bySize.getFirst(), bySize.subList(1, bySize.size()))) {
+            others.open();
+            bySize.getFirst()
+                    .forEachWhile(
+                            entry -> {
+                                if (others.all(true, entry.member())) {
+                                    visitor.accept(entry.member());
+                                    count[0]++;
+                                }
+                                return count[0] < limit;
+                            });
+        }
         return count[0];
     }
 
     /** Visits the entries of the first input whose members no other input has. */
     public static void difference(List<MemberTable> inputs, Consumer<MemberTable.Entry> visitor) {
-        List<MemberTable> others =
-                inputs.stream().skip(1).filter(input -> input.size() > 0).toList();
-        inputs.getFirst()
-                .forEach(
-                        entry -> {
-                            if (others.stream()
-                                    .noneMatch(other -> other.contains(entry.member()))) {
-                                visitor.accept(entry);
-                            }
-                        });
+        List<MemberTable> rest = inputs.stream().skip(1).filter(input -> input.size() > 0).toList();
+        try (var others = new Probes(inputs.getFirst(), rest)) {
+            others.open();
+            inputs.getFirst()
+                    .forEach(
+                            entry -> {
+                                if (others.all(false, entry.member())) {
+                                    visitor.accept(entry);
+                                }
+                            });
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.logkv.server.type.member;
 
-import dev.logkv.server.command.Call;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +38,6 @@ public final class Union {
     /** Up to this many members keep the order of their inputs, as in Redis's compact encodings. */
     private static final int ORDERED_MEMBERS_MAX = 512;
 
-    private final Call call;
     private final List<Input> inputs;
     private final DoubleBinaryOperator aggregate;
     private final ObjDoubleConsumer<byte[]> visitor;
@@ -50,11 +48,8 @@ public final class Union {
     private final Map<Bytes, Double> others = new LinkedHashMap<>();
 
     private Union(
-            Call call,
-            List<Input> inputs,
-            DoubleBinaryOperator aggregate,
-            ObjDoubleConsumer<byte[]> visitor) {
-        this.call = call;
+            List<Input> inputs, DoubleBinaryOperator aggregate, ObjDoubleConsumer<byte[]> visitor) {
+
         this.inputs = inputs;
         this.aggregate = aggregate;
         this.visitor = visitor;
@@ -62,11 +57,8 @@ public final class Union {
 
     /** Visits each member of any input once, with its scores aggregated in the inputs' order. */
     public static void forEach(
-            Call call,
-            List<Input> inputs,
-            DoubleBinaryOperator aggregate,
-            ObjDoubleConsumer<byte[]> visitor) {
-        var union = new Union(call, inputs, aggregate, visitor);
+            List<Input> inputs, DoubleBinaryOperator aggregate, ObjDoubleConsumer<byte[]> visitor) {
+        var union = new Union(inputs, aggregate, visitor);
         long members = inputs.stream().mapToLong(input -> input.table().size()).sum();
         if (members <= ORDERED_MEMBERS_MAX
                 && inputs.stream().allMatch(input -> input.table().item().isInline())) {
@@ -82,7 +74,7 @@ public final class Union {
         try {
             var heads = new PriorityQueue<Head>();
             for (Input input : inputs) {
-                all.add(new Head(all.size(), HashOrder.of(call, input.table())));
+                all.add(new Head(all.size(), HashOrder.of(input.table())));
                 advance(all.getLast(), heads);
             }
             for (long hash = -1; !heads.isEmpty(); ) {

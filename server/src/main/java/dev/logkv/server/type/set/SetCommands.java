@@ -107,9 +107,8 @@ public final class SetCommands {
                 .runs(SetCommands::sintercard);
     }
 
-    private static void union(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
+    private static void union(List<MemberTable> inputs, Consumer<byte[]> visitor) {
         Union.forEach(
-                call,
                 inputs.stream().map(input -> new Union.Input(input, _ -> 0)).toList(),
                 Double::sum,
                 (member, _) -> visitor.accept(member));
@@ -121,12 +120,12 @@ public final class SetCommands {
         var ordered = new ArrayList<>(inputs);
         MemberTable largest = Collections.max(inputs, Comparator.comparingLong(MemberTable::size));
         ordered.addFirst(ordered.remove(inputs.indexOf(largest)));
-        union(call, ordered, visitor);
+        union(ordered, visitor);
     }
 
     private static void storedUnion(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
         MemberCommands.expectUnion(call, inputs);
-        union(call, inputs, visitor);
+        union(inputs, visitor);
     }
 
     private static void difference(Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {

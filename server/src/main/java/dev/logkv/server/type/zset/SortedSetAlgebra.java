@@ -147,7 +147,6 @@ final class SortedSetAlgebra {
         switch (operation) {
             case UNION ->
                     Union.forEach(
-                            call,
                             inputs.stream()
                                     .map(input -> new Union.Input(input.table(), input::scoreOf))
                                     .toList(),

@@ -1,0 +1,84 @@
+package dev.logkv.server.type.member;
+
+import dev.logkv.server.keyspace.Names;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests whether other tables have the members of a first one, which are given in the order of its
+ * scan. A table of a similar size is read alongside, which is several times cheaper than lookups.
+ * Not thread-safe.
+ */
+final class Probes implements AutoCloseable {
+    /** A lookup costs about as much as reading this many entries in order. */
+    private static final int ENTRIES_PER_LOOKUP = 8;
+
+    private static final class Probe {
+        final MemberTable table;
+
+        /** Null if the table is asked with lookups. */
+        @Nullable HashOrder cursor;
+
+        /** That of the cursor's member, or -1 at its end. */
+        long hash;
+
+        Probe(MemberTable table) {
+            this.table = table;
+        }
+
+        boolean has(byte[] member, long wanted) {
+            HashOrder order = cursor;
+            if (order == null) {
+                return table.contains(member);
+            }
+            while (hash >= 0 && hash < wanted) {
+                hash = order.next();
+            }
+            // Different members may share a hash.
+            return hash == wanted
+                    && (Arrays.equals(order.entry().member(), member) || table.contains(member));
+        }
+    }
+
+    private final MemberTable first;
+    private final List<Probe> probes;
+
+    Probes(MemberTable first, List<MemberTable> others) {
+        this.first = first;
+        probes = others.stream().map(Probe::new).toList();
+    }
+
+    /** Opens the cursors. It is no part of the constructor, so that a failure closes them. */
+    void open() {
+        for (Probe probe : probes) {
+            if (!first.item().isInline()
+                    && !probe.table.item().isInline()
+                    && probe.table.size() / ENTRIES_PER_LOOKUP <= first.size()) {
+                HashOrder cursor = HashOrder.of(probe.table);
+                probe.cursor = cursor;
+                probe.hash = cursor.next();
+            }
+        }
+    }
+
+    /** Returns whether all tables have a member, or with {@code false} whether all lack it. */
+    boolean all(boolean have, byte[] member) {
+        long hash = first.item().keyspace().hash(Names.stored(member));
+        for (Probe probe : probes) {
+            if (probe.has(member, hash) != have) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        for (Probe probe : probes) {
+            if (probe.cursor != null) {
+                probe.cursor.close();
+            }
+        }
+    }
+}
