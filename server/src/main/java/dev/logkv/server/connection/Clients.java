@@ -245,9 +245,7 @@ public final class Clients {
 
     /** Sends output that belongs to no round. No round may be running. */
     public void send(Client client, byte[] bytes) {
-        if (!client.output().isClosing()) {
-            write(client, bytes, 0, bytes.length);
-        }
+        write(client, bytes, 0, bytes.length);
         if (!client.output().isClosing()) {
             client.output().flush();
         }
@@ -274,7 +272,7 @@ public final class Clients {
             client.transport().write(bytes, from, count); // counted for its connection
             return;
         }
-        if (makeRoom(client, count)) {
+        if (!client.output().isClosing() && makeRoom(client, count)) {
             client.output().write(bytes, from, count);
         }
     }

@@ -160,8 +160,6 @@ public final class Fanout {
     private void write(byte[] source, int from, int count) {
         Branch branch = order.remove();
         branch.countWritten(count);
-        if (!client.output().isClosing()) {
-            clients.write(client, source, from, count);
-        }
+        clients.write(client, source, from, count);
     }
 }

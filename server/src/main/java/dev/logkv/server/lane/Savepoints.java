@@ -44,7 +44,6 @@ final class Savepoints {
     private final CommandTimer timer;
     private final Tally tally;
     private final Executor recorder = this::record;
-
     private final Statistics statistics;
     private final Failures failures;
 
@@ -70,7 +69,6 @@ final class Savepoints {
         this.tracking = tracking;
         this.timer = timer;
         this.tally = tally;
-
         this.statistics = statistics;
         this.failures = failures;
     }

@@ -43,6 +43,7 @@ final class Probes implements AutoCloseable {
 
     private final MemberTable first;
     private final List<Probe> probes;
+    private boolean hasCursor;
 
     Probes(MemberTable first, List<MemberTable> others) {
         this.first = first;
@@ -57,6 +58,7 @@ final class Probes implements AutoCloseable {
                     && probe.table.size() / ENTRIES_PER_LOOKUP <= first.size()) {
                 HashOrder cursor = HashOrder.of(probe.table);
                 probe.cursor = cursor;
+                hasCursor = true;
                 probe.hash = cursor.next();
             }
         }
@@ -64,7 +66,7 @@ final class Probes implements AutoCloseable {
 
     /** Returns whether all tables have a member, or with {@code false} whether all lack it. */
     boolean all(boolean have, byte[] member) {
-        long hash = first.item().keyspace().hash(Names.stored(member));
+        long hash = hasCursor ? first.item().keyspace().hash(Names.stored(member)) : 0;
         for (Probe probe : probes) {
             if (probe.has(member, hash) != have) {
                 return false;
