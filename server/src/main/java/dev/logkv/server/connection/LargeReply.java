@@ -136,22 +136,22 @@ public final class LargeReply {
                             this::write);
                 }
                 write(bytes, from, bytes.length - from);
-                send();
             } finally {
                 closeParts();
             }
+            send(); // the last piece may wait for the client, and needs no snapshot
         }
 
         private void write(byte[] source, int from, int count) {
             checkActive();
             for (int done = 0; done < count; ) {
+                if (pieceBytes == piece.length) {
+                    send();
+                }
                 int part = Math.min(count - done, piece.length - pieceBytes);
                 System.arraycopy(source, from + done, piece, pieceBytes, part);
                 pieceBytes += part;
                 done += part;
-                if (pieceBytes == piece.length) {
-                    send();
-                }
             }
         }
 
