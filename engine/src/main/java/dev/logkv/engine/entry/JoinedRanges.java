@@ -31,6 +31,11 @@ public final class JoinedRanges {
         ends.clear();
     }
 
+    /** Returns the number of ranges. */
+    public int size() {
+        return ends.size();
+    }
+
     public boolean isEmpty() {
         return ends.isEmpty();
     }

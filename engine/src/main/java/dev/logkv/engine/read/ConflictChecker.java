@@ -3,9 +3,11 @@ package dev.logkv.engine.read;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.entry.SkippingCursor;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
@@ -15,14 +17,19 @@ import java.util.Map;
  * Validates an optimistic transaction: checks whether any write since its snapshot has changed its
  * read set. Thread-safe.
  *
- * <p>Unflushed operations are contiguous by sequence number, so they are scanned once, whatever the
- * size of the read set. That costs a fraction of the time it took to write them. Tables record only
- * their lowest and highest sequence number, so each key and range is looked up in them.
+ * <p>In a memtable, the cost follows the smaller of the read set and the writes since the snapshot.
+ * If the writes are few, they are scanned, since they are contiguous by sequence number. Otherwise
+ * each key of the read set is looked up, and each range is searched for a newer entry, which skips
+ * the subtrees that have none. Tables record only their lowest and highest sequence number, so each
+ * key and range is looked up in them.
  *
  * <p>The result is exact while the snapshot is registered with {@link Snapshots}, because
  * compactions keep all tombstones and sequence numbers that are newer than the oldest snapshot.
  */
 public final class ConflictChecker {
+
+    /** Searching a range costs about as much as scanning this many operations. */
+    private static final long RANGE_COST = 16;
 
     private final ReadState state;
     private final Health health;
@@ -38,7 +45,8 @@ public final class ConflictChecker {
      * Returns whether the read set has changed since a sequence number.
      *
      * @param since this or a lower sequence number must be registered with {@link Snapshots}
-     * @param upTo the newest visible sequence number; later changes may or may not be found
+     * @param upTo the newest sequence number that is visible, or indexed for a pending group; later
+     *     changes may or may not be found
      */
     public boolean any(ReadSet reads, long since, long upTo) {
         if (since >= upTo || reads.isEmpty()) {
@@ -56,18 +64,71 @@ public final class ConflictChecker {
         }
     }
 
-    private static boolean inLog(View view, ReadSet reads, long since, long upTo) {
-        Operation operation = new Operation();
+    private boolean inLog(View view, ReadSet reads, long since, long upTo) {
         for (Memtable memtable : view.memtables) {
             long first = Math.max(since + 1, memtable.firstSequence());
-            long last = Math.min(upTo, memtable.firstSequence() + memtable.entries() - 1);
-            for (long sequence = first; sequence <= last; sequence++) {
-                if (reads.isChangedBy(memtable.operation(sequence, operation))) {
+            long last = Math.min(upTo, memtable.lastSequence());
+            boolean isChanged =
+                    last - first < reads.keys().size() + RANGE_COST * reads.ranges().size()
+                            ? scan(memtable, reads, first, last)
+                            : lookUp(memtable, reads, since, last);
+            if (isChanged || memtable.firstSequence() <= since + 1) {
+                return isChanged;
+            }
+        }
+        return false;
+    }
+
+    private static boolean scan(Memtable memtable, ReadSet reads, long first, long last) {
+        Operation operation = new Operation();
+        for (long sequence = first; sequence <= last; sequence++) {
+            if (reads.isChangedBy(memtable.operation(sequence, operation))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean lookUp(Memtable memtable, ReadSet reads, long since, long upTo) {
+        for (BucketKey key : reads.keys()) {
+            long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
+            if (memtable.findSequence(hash, key.bucket(), key.key(), upTo) > since
+                    || (memtable.hasRangeDeletions()
+                            && memtable.rangeDeletions()
+                                            .covering(key.bucket(), key.key(), since, upTo)
+                                    > Math.max(since, RangeDeletions.NOT_COVERED))) {
+                return true;
+            }
+        }
+        for (Map.Entry<BucketKey, BucketKey> range : reads.ranges().all()) {
+            if (isIn(memtable, range.getKey(), range.getValue(), since, upTo)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isIn(
+            Memtable memtable, BucketKey from, BucketKey to, long since, long upTo) {
+        if (memtable.hasRangeDeletions()
+                && memtable.rangeDeletions().within(from, to).stream()
+                        .anyMatch(deletion -> deletion.sequence() > since)) {
+            return true;
+        }
+        // Ranges that touch are joined, so one may span several buckets.
+        for (BucketKey start = from;
+                start.compareTo(to) < 0;
+                start = BucketKey.endOf(start.bucket())) {
+            byte[] end = to.bucket() == start.bucket() ? to.key() : null;
+            SkippingCursor cursor =
+                    memtable.scan(new KeyRange(start.bucket(), start.key(), end, false), upTo);
+            while (cursor != null && cursor.skip(to, since)) {
+                if (cursor.sequence() > since) {
                     return true;
                 }
-            }
-            if (memtable.firstSequence() <= since + 1) {
-                return false;
+                if (!cursor.next()) {
+                    break;
+                }
             }
         }
         return false;
