@@ -83,6 +83,10 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "One getAll of 100 keys compared with 100 gets.",
                             "--workloads get-all --engines logkv --operations 2000000"),
                     of(
+                            "contention",
+                            "Commits among many open transactions, and synced updates of one key.",
+                            "--workloads contention --engines logkv --spans 7"),
+                    of(
                             "many-stores",
                             "Threads, memory, disk space and CPU time of many idle stores.",
                             "--workloads many-stores --engines logkv"

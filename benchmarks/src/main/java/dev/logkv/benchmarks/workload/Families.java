@@ -41,6 +41,7 @@ public final class Families {
                     new BulkLoad("load-puts", false, true),
                     new FeedCost(),
                     new GetAll(),
+                    new Contention(),
                     new ManyStores(),
                     new SlowDevice(),
                     new SystemCalls());

@@ -3,6 +3,7 @@ package dev.logkv.engine.backup;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +59,10 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private volatile @Nullable BackupFollower follower;
     private volatile @Nullable String problem;
+
+    /** The last failure, while there is no memory to describe it in {@link #problem}. */
+    private volatile @Nullable Throwable unreported;
+
     private volatile boolean isAbandoned;
 
     // What earlier followers have done.
@@ -69,6 +74,10 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     // Only for the backup's thread.
     private BackupFollower.@Nullable CatchUp caughtUp;
+
+    /** What must still be closed: the repository until a follower has it, or a former follower. */
+    private @Nullable AutoCloseable unclosed;
+
     private boolean isFenced;
     private boolean mustResume;
     private long pauseMillis;
@@ -85,16 +94,30 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     /** Runs rounds until {@link #close}. */
     void run() {
-        try {
-            while (!scheduler.await(stopping, round())) {
-                // The wait is the pause between rounds.
+        long pause = 0;
+        while (!scheduler.await(stopping, pause)) {
+            try {
+                pause = round();
+            } catch (Throwable t) { // even its report has failed
+                unreported = t;
+                mustResume = true;
+                pause = PAUSE_MILLIS_MIN;
             }
+        }
+        while (!hasFinished()) {
+            scheduler.pause(PAUSE_MILLIS_MIN * 1_000_000);
+        }
+        stopped.complete(true);
+    }
+
+    /** Calls {@link #finish}. Returns false if it must be repeated to release the repository. */
+    private boolean hasFinished() {
+        try {
             finish();
-        } catch (Throwable fatal) {
-            report(fatal);
-            closeFollower();
-        } finally {
-            stopped.complete(true);
+            return true;
+        } catch (Throwable t) {
+            unreported = t;
+            return !OutOfMemory.caused(t);
         }
     }
 
@@ -117,6 +140,10 @@ public final class BackgroundBackup implements ContinuousBackup {
     private long round(boolean isLast) {
         long began = scheduler.millis();
         try {
+            if (unreported instanceof Throwable failure) {
+                describe(failure);
+            }
+            closeUnclosed();
             BackupFollower current = isPaused(isLast) ? null : copy(isLast);
             pauseMillis = 0;
             if (current == null) {
@@ -130,16 +157,19 @@ public final class BackgroundBackup implements ContinuousBackup {
             return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
         } catch (CancellationException closed) {
             return 0;
-        } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
+        } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
+            mustResume = true;
             if (!(e instanceof Ownership.Waiting) || isLast || pauseMillis >= WAITING_MILLIS) {
                 report(e);
             }
-            mustResume = true;
             if (e instanceof LogKVException.Locked && follower != null) {
                 isFenced = true;
                 closeFollower();
             }
-            boolean isOutage = e instanceof IOException || e instanceof UncheckedIOException;
+            boolean isOutage =
+                    e instanceof IOException
+                            || e instanceof UncheckedIOException
+                            || OutOfMemory.caused(e);
             pauseMillis =
                     Math.clamp(
                             2 * pauseMillis,
@@ -213,7 +243,8 @@ public final class BackgroundBackup implements ContinuousBackup {
     }
 
     private BackupFollower begin() throws IOException {
-        Repository repository = places.openLocked();
+        Repository repository = places.openLocked(directory -> unclosed = directory);
+        unclosed = repository;
         try {
             List<StoredBackup> backups = repository.contents().backups();
             ShardRole role = places.role();
@@ -252,15 +283,22 @@ public final class BackgroundBackup implements ContinuousBackup {
                                 .formatted(places.site().text()));
             }
             follower = begun;
+            unclosed = null;
             mustResume = true;
             return begun;
         } catch (Throwable failure) {
-            Cleanup.after(failure, repository::close);
+            Cleanup.after(failure, this::closeUnclosed);
             throw failure;
         }
     }
 
     private void report(Throwable failure) {
+        failures.incrementAndGet();
+        unreported = failure;
+        describe(failure);
+    }
+
+    private void describe(Throwable failure) {
         Throwable cause =
                 failure instanceof UncheckedIOException wrapper
                         ? Objects.requireNonNull(wrapper.getCause())
@@ -280,8 +318,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         if (!text.equals(problem) && !isHandover) {
             log(Level.WARNING, text);
         }
-        failures.incrementAndGet();
         problem = text;
+        unreported = null;
     }
 
     private void closeFollower() {
@@ -289,13 +327,22 @@ public final class BackgroundBackup implements ContinuousBackup {
         if (current != null) {
             earlierReach = reach(current);
             follower = null;
+            unclosed = current;
             earlierBytes.addAndGet(current.writtenBytes());
-            try {
-                current.close();
-            } catch (IOException | RuntimeException e) {
-                report(e);
-            }
         }
+        closeUnclosed();
+    }
+
+    /** After a shortage, the next call tries again, since the repository may still be locked. */
+    private void closeUnclosed() {
+        try {
+            if (unclosed != null) {
+                unclosed.close();
+            }
+        } catch (Exception e) {
+            report(e);
+        }
+        unclosed = null;
     }
 
     private BackupFollower.@Nullable Reach reach(@Nullable BackupFollower current) {
@@ -316,7 +363,9 @@ public final class BackgroundBackup implements ContinuousBackup {
                 reach == null ? 0 : reach.backup().sequence(),
                 earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
                 failures.get(),
-                Optional.ofNullable(problem),
+                Optional.ofNullable(unreported)
+                        .map(Throwable::toString)
+                        .or(() -> Optional.ofNullable(problem)),
                 current == null ? Optional.empty() : current.warning(),
                 standsBy);
     }

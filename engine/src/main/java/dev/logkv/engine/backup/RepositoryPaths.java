@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -231,16 +232,25 @@ record RepositoryPaths(
      * directory is created and locked.
      */
     Repository openLocked() throws IOException {
+        return openLocked(_ -> {});
+    }
+
+    /**
+     * @param owner gets the directory before it is locked, to close it even if no memory is left
+     *     here
+     */
+    Repository openLocked(Consumer<Directory> owner) throws IOException {
         return switch (site) {
-            case RepositorySite.Local(Path path) -> lock(path);
+            case RepositorySite.Local(Path path) -> lock(path, owner);
             case RepositorySite.Remote(BackupStorage storage) -> on(storage);
         };
     }
 
     /** A non-empty directory that is not a repository is left untouched. */
-    private Repository lock(Path path) throws IOException {
+    private Repository lock(Path path, Consumer<Directory> owner) throws IOException {
         Directory directory = fileSystem.openDirectory(path);
         try {
+            owner.accept(directory);
             Sweep.checkOwn(directory);
             directory.lock();
             Sweep.unfinished(directory);

@@ -51,7 +51,7 @@ final class Transfers implements AutoCloseable {
 
     private final Scheduler scheduler;
     private final Progress progress;
-    private final Deque<Request<?>> running = new ArrayDeque<>();
+    private final Deque<Request<?>> running = new ArrayDeque<>(PARALLEL_MAX + 1);
     private int permits;
 
     Transfers(Scheduler scheduler, Progress progress) {
@@ -72,7 +72,7 @@ final class Transfers implements AutoCloseable {
             }
         }
         var task = new FutureTask<>(request);
-        running.add(new Request<>(task, scheduler.detach("transfer", task), sink));
+        running.add(new Request<>(task, start(task), sink));
         while (!running.isEmpty() && running.getFirst().task.isDone()) {
             finishOldest();
         }
@@ -82,6 +82,16 @@ final class Transfers implements AutoCloseable {
     void finish() throws IOException {
         while (!running.isEmpty()) {
             finishOldest();
+        }
+    }
+
+    /** Runs a request on the calling thread if no other can be started. */
+    private Scheduler.Errand start(FutureTask<?> task) {
+        try {
+            return scheduler.detach("transfer", task);
+        } catch (OutOfMemoryError e) {
+            task.run();
+            return _ -> true;
         }
     }
 

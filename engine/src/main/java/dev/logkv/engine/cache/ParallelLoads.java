@@ -56,8 +56,12 @@ public final class ParallelLoads {
                     }
                 };
         int helpers = Math.min(threadsMax, misses.size() - 1);
-        for (int i = 0; i < helpers && taken.get() + 1 < misses.size(); i++) {
-            threads.execute(worker);
+        try {
+            for (int i = 0; i < helpers && taken.get() + 1 < misses.size(); i++) {
+                threads.execute(worker);
+            }
+        } catch (OutOfMemoryError e) {
+            // No thread can be started, so the caller does the rest.
         }
         worker.run();
         loaded.acquireUninterruptibly();

@@ -6,16 +6,18 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.log.LogFiles;
+import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.log.tailing.BatchReader;
+import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.version.LiveManifest;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +86,7 @@ public final class FeedReader implements AutoCloseable {
 
     private final Directory directory;
     private final Writer writer;
-    private final BatchReader batches;
+
     private final BucketNames names;
     private final ChangeDecoder changes;
     private final LoadedFiles loads;
@@ -106,12 +108,16 @@ public final class FeedReader implements AutoCloseable {
     private boolean isInDoubt;
 
     private FeedPoint point;
+    private BatchReader batches;
+
+    /** Whether a shortage has left {@link #batches} in an unknown state. */
+    private boolean mustRewind;
 
     private FeedReader(
             Directory directory,
             Writer writer,
             BatchReader batches,
-            BucketNames names,
+            Buckets buckets,
             LoadedFiles loads,
             StoredManifest store,
             long afterSequence)
@@ -119,7 +125,8 @@ public final class FeedReader implements AutoCloseable {
         this.directory = directory;
         this.writer = writer;
         this.batches = batches;
-        this.names = names;
+        this.names =
+                new BucketNames(buckets.names(), buckets.sequence(), afterSequence, this::openAt);
         this.changes = new ChangeDecoder(names);
         this.loads = loads;
         this.storeId = store.storeId();
@@ -147,22 +154,12 @@ public final class FeedReader implements AutoCloseable {
             Buckets buckets,
             Writer writer)
             throws IOException {
-        UUID storeId = store.storeId();
-        LogFiles files = LogFiles.of(directory);
-        BatchReader batches = BatchReader.open(files, storeId, from.log());
+        BatchReader batches = BatchReader.open(LogFiles.of(directory), store.storeId(), from.log());
         try {
-            BucketNames names =
-                    new BucketNames(
-                            buckets.names(),
-                            buckets.sequence(),
-                            afterSequence,
-                            place -> {
-                                BatchReader ahead = BatchReader.open(files, storeId, place);
-                                ahead.durableTo(batches.durablePosition());
-                                return ahead;
-                            });
+
             FeedReader reader =
-                    new FeedReader(directory, writer, batches, names, loads, store, afterSequence);
+                    new FeedReader(
+                            directory, writer, batches, buckets, loads, store, afterSequence);
             reader.skip();
             reader.resume(from);
             return reader;
@@ -198,27 +195,61 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Reads the batches that are available now.
+     * Reads the batches that are available now. Each is added before {@link #point} passes it, so
+     * no failure loses one.
      *
+     * @param found receives the batches; must be empty
      * @param bytesMax reading stops after the batch that brings the operations to this size
      * @param nowMillis the current time of a monotonic clock
      * @throws LogGap if the next batch has been deleted, or the store was replaced
      */
-    public List<Found> read(long bytesMax, long nowMillis) throws IOException {
-        if (isWaiting) {
-            batches.unread();
-            isWaiting = false;
+    public void read(Queue<Found> found, long bytesMax, long nowMillis) throws IOException {
+        try {
+            if (mustRewind) {
+                rewind();
+            }
+            if (isWaiting) {
+                batches.unread();
+                isWaiting = false;
+            }
+            if (load == null) {
+                isInDoubt |= batches.refresh();
+                checkSameStore();
+            }
+            readDurable(bytesMax, found);
+            if (found.isEmpty()
+                    && writer.isElsewhere()
+                    && batches.syncAbandonedTail(directory, nowMillis)) {
+                readDurable(bytesMax, found);
+            }
+        } catch (Throwable failure) {
+            mustRewind |= OutOfMemory.caused(failure);
+            if (found.isEmpty()) {
+                throw failure;
+            }
+            // Return the batches already read. The next call throws if the failure persists.
         }
-        if (load == null) {
-            isInDoubt |= batches.refresh();
-            checkSameStore();
+    }
+
+    private void rewind() throws IOException {
+        LoadReader staleLoad = load;
+        BatchReader stale = batches;
+        batches = openAt(point.log());
+        load = null;
+        isWaiting = false;
+        isInDoubt = true;
+        mustRewind = false;
+        try (stale;
+                staleLoad) {
+            // only closes them
         }
-        List<Found> found = readDurable(bytesMax);
-        return found.isEmpty()
-                        && writer.isElsewhere()
-                        && batches.syncAbandonedTail(directory, nowMillis)
-                ? readDurable(bytesMax)
-                : found;
+    }
+
+    /** Opens another reader of the log. */
+    private BatchReader openAt(LogPosition place) throws IOException {
+        BatchReader opened = BatchReader.open(LogFiles.of(directory), storeId, place);
+        opened.durableTo(batches.durablePosition());
+        return opened;
     }
 
     private void checkSameStore() throws IOException {
@@ -240,30 +271,24 @@ public final class FeedReader implements AutoCloseable {
         isInDoubt = false;
     }
 
-    private List<Found> readDurable(long bytesMax) throws IOException {
+    private void readDurable(long bytesMax, Queue<Found> found) throws IOException {
         batches.durableTo(writer.durablePosition());
-        if (load != null) {
-            return readLoad();
-        }
-        List<Found> found = new ArrayList<>();
-        try {
+        if (load == null) {
             readBatches(bytesMax, found);
-        } catch (Throwable failure) {
-            if (found.isEmpty()) {
-                throw failure;
-            }
-            // Return the batches already read. The next call throws if the failure persists.
         }
-        return found.isEmpty() && batches.isBeforeLoad() && !isWaiting ? readLoad() : found;
+        if (load != null || (found.isEmpty() && batches.isBeforeLoad() && !isWaiting)) {
+            readLoad(found);
+        }
     }
 
-    private void readBatches(long bytesMax, List<Found> found) throws IOException {
+    private void readBatches(long bytesMax, Queue<Found> found) throws IOException {
         long bytes = 0;
         while (bytes < bytesMax && (advance() || passOldLoad())) {
             if (!isWaiting) {
                 point = here();
                 continue;
             }
+            FeedPoint end = here();
             if (lastSequence() > afterSequence) {
                 bytes += batches.operationsTo() - batches.operationsFrom();
                 ChangeBatch batch = changes.of(batches);
@@ -272,11 +297,11 @@ public final class FeedReader implements AutoCloseable {
                     throw FeedLosses.notKept(batches.firstSequence(), null);
                 }
                 if (batch != null || !changes.created().isEmpty()) {
-                    found.add(new Found(batch, changes.created(), here()));
+                    found.add(new Found(batch, changes.created(), end));
                 }
             }
             isWaiting = false;
-            point = here();
+            point = end;
         }
     }
 
@@ -294,27 +319,25 @@ public final class FeedReader implements AutoCloseable {
      *
      * @throws LogGap if the load was not retained
      */
-    private List<Found> readLoad() throws IOException {
+    private void readLoad(Queue<Found> found) throws IOException {
         if (batches.loadedSequence() > writer.visibleSequence() || !names.prepareAll(point.log())) {
-            return List.of();
+            return;
         }
         LoadReader reader = load == null ? openLoad() : load;
         load = null; // after a failure the chunk is reread from its start
-        ChangeBatch piece;
         try {
-            piece = reader.next();
+            ChangeBatch piece = reader.next();
+            if (!piece.isContinued()) {
+                reader.close();
+            }
+            FeedPoint end = piece.isContinued() ? reader.pointAfter(point) : passLoad();
+            found.add(new Found(piece, List.of(), end));
+            point = end;
+            load = piece.isContinued() ? reader : null;
         } catch (Throwable failure) {
             Cleanup.after(failure, reader::close);
             throw failure;
         }
-        if (piece.isContinued()) {
-            load = reader;
-            point = reader.pointAfter(point);
-        } else {
-            reader.close();
-            passLoad();
-        }
-        return List.of(new Found(piece, List.of(), point));
     }
 
     /** Opens the following bulk load, positioned after the entries already returned. */
@@ -343,17 +366,17 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Moves past a load. Syncs the next header, because the stamp comes from it and recovery
-     * rewrites it unless it is durable.
+     * Moves past a load, and returns the point after it. Syncs the next header, because the stamp
+     * comes from it and recovery rewrites it unless it is durable.
      */
-    private void passLoad() throws IOException {
+    private FeedPoint passLoad() throws IOException {
         batches.passLoad();
         isInDoubt = true; // files were not checked during the load
         try {
             LogFiles.of(directory).fsync(batches.position().segment());
-            point = here();
+            return here();
         } catch (IOException e) {
-            point = FeedPoint.at(batches.position()); // a read-only medium may refuse an fsync
+            return FeedPoint.at(batches.position()); // a read-only medium may refuse an fsync
         }
     }
 

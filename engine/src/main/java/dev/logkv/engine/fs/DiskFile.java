@@ -33,6 +33,14 @@ final class DiskFile implements StoreFile {
         static final MemorySegment BYTES = Arena.global().allocate(CALL_BYTES).asReadOnly();
     }
 
+    /**
+     * A successful fsync allocates nothing, so an {@link OutOfMemoryError} stands for the exception
+     * of a failed one. It must not be retried: the kernel reports a failure only once.
+     */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // there is no memory when it is needed
+    private static final IOException UNREPORTED =
+            new IOException("an fsync failed, and no memory was left to report the reason");
+
     private final String name;
     private final FileChannel channel;
     private final boolean isMappingSynced;
@@ -142,7 +150,11 @@ final class DiskFile implements StoreFile {
 
     @Override
     public void fsync() throws IOException {
-        channel.force(false);
+        try {
+            channel.force(false);
+        } catch (OutOfMemoryError e) {
+            throw UNREPORTED;
+        }
     }
 
     @Override
@@ -192,9 +204,13 @@ final class DiskFile implements StoreFile {
 
     private void fsyncMapping(MemorySegment stored) throws IOException {
         try {
-            stored.force();
-        } catch (UncheckedIOException e) {
-            throw new IOException("cannot sync " + name + " to disk", e);
+            try {
+                stored.force();
+            } catch (UncheckedIOException e) {
+                throw new IOException("cannot sync " + name + " to disk", e);
+            }
+        } catch (OutOfMemoryError e) {
+            throw UNREPORTED;
         }
     }
 

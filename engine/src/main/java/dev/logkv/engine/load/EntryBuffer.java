@@ -2,10 +2,12 @@ package dev.logkv.engine.load;
 
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.write.Answer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A native-memory buffer of puts for a bulk load, encoded as in the log. One thread fills it, and
@@ -27,19 +29,22 @@ final class EntryBuffer implements AutoCloseable {
     private int count;
 
     /** Completes when no worker is reading this buffer. */
-    private CompletableFuture<?> free = CompletableFuture.completedFuture(null);
+    private @Nullable Answer<?> free;
 
     EntryBuffer(long capacity) {
         bytes = arena.allocate(capacity, Long.BYTES);
     }
 
-    /** Marks the buffer as in use until a future completes. */
-    void busyUntil(CompletableFuture<?> done) {
+    /** Marks the buffer as in use until a task has ended. */
+    void busyUntil(Answer<?> done) {
         free = done;
     }
 
-    CompletableFuture<?> free() {
-        return free;
+    /** Waits until the buffer is not in use, and throws the failure of its last reader. */
+    void awaitFree(Scheduler scheduler) {
+        if (free != null) {
+            free.await(scheduler);
+        }
     }
 
     /** Returns whether a put is sure to fit. */

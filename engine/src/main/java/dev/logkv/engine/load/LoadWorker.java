@@ -2,9 +2,8 @@ package dev.logkv.engine.load;
 
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.write.Faults;
+import dev.logkv.engine.write.Answer;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,8 @@ final class LoadWorker {
     private final Scheduler.Worker worker;
     private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
-    /** The most recently started task. Guarded by this. */
-    private CompletableFuture<?> begun = CompletableFuture.completedFuture(null);
+    /** The most recently started task, or null. Guarded by this. */
+    private @Nullable Answer<?> begun;
 
     /** Guarded by this. */
     private boolean isEnded;
@@ -40,48 +39,57 @@ final class LoadWorker {
     /**
      * Waits for the previous task and starts a new one. Rethrows the previous task's failure.
      *
-     * @return the future of the new task
+     * @return the result of the new task
      */
-    synchronized <T extends @Nullable Object> CompletableFuture<T> begin(Callable<T> work) {
+    synchronized <T extends @Nullable Object> Answer<T> begin(Callable<T> work) {
         if (isEnded) {
             throw Health.closedException(null);
         }
-        Faults.await(scheduler, begun);
-        CompletableFuture<T> done = new CompletableFuture<>();
-        begun = done;
+        if (begun != null) {
+            begun.await(scheduler);
+        }
+        Answer<T> done = new Answer<>();
         next.set(
                 () -> {
                     try {
                         done.complete(work.call());
                     } catch (Throwable t) {
-                        done.completeExceptionally(t);
+                        done.fail(t);
                     }
                 });
+        begun = done;
         worker.wake();
         return done;
     }
 
     /** Runs a task, and returns its result or throws its exception. */
     <T extends @Nullable Object> T call(Callable<T> work) {
-        return Faults.await(scheduler, begin(work));
+        return begin(work).await(scheduler);
     }
 
     /** Waits for the last task, ignoring its outcome. */
     synchronized void settle() {
-        scheduler.await(begun.handle((_, _) -> Boolean.TRUE));
+        if (begun != null) {
+            scheduler.await(begun.done());
+        }
     }
 
     /** Runs a final task, regardless of earlier failures, and stops the thread. Idempotent. */
     synchronized void end(Callable<?> work) {
         if (!isEnded) {
             settle();
-            begun = CompletableFuture.completedFuture(null);
+            begun = null;
             try {
                 call(work);
             } finally {
-                isEnded = true;
-                worker.stop();
+                stop();
             }
         }
+    }
+
+    /** Stops the thread, which must be idle. */
+    synchronized void stop() {
+        isEnded = true;
+        worker.stop();
     }
 }

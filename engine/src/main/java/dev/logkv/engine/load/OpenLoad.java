@@ -1,7 +1,6 @@
 package dev.logkv.engine.load;
 
 import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.write.Faults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,13 +34,23 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
     OpenLoad(Scheduler scheduler, LoadTables tables) {
         this.scheduler = scheduler;
         this.tables = tables;
-        this.workers = Stream.generate(() -> new LoadWorker(scheduler)).limit(THREADS).toList();
         this.parts = Stream.generate(tables::newPart).limit(THREADS).toList();
+        this.workers = new ArrayList<>(THREADS);
+        try {
+            while (workers.size() < THREADS) {
+                workers.add(new LoadWorker(scheduler));
+            }
+        } catch (Throwable failure) { // no more threads can be started
+            while (!workers.isEmpty()) {
+                workers.removeLast().stop();
+            }
+            throw failure;
+        }
     }
 
     @Override
     public void await(EntryBuffer taken) {
-        Faults.await(scheduler, taken.free());
+        taken.awaitFree(scheduler);
     }
 
     @Override
@@ -66,7 +75,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
     /** Finishes the current table of sorted input, if any, and switches to the next worker. */
     private void endTable() {
         if (tableBytes > 0) {
-            CompletableFuture<?> unused = workers.get(turn).begin(parts.get(turn)::end);
+            workers.get(turn).begin(parts.get(turn)::end);
             turn = (turn + 1) % THREADS;
             tableBytes = 0;
         }
@@ -84,7 +93,9 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
 
     /** Waits for all running tasks, ignoring their outcomes. */
     void settle() {
-        workers.forEach(LoadWorker::settle);
+        for (int i = 0; i < THREADS; i++) { // without allocating
+            workers.get(i).settle();
+        }
     }
 
     /** Merges all tables, one key range per worker, and reports progress. */
@@ -94,7 +105,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
         try {
             for (LoadMerge.Range range : ranges) {
                 Callable<Boolean> part = () -> tables.write(merge, range, progress);
-                parts.add(workers.get(parts.size()).begin(() -> progress.watch(part)));
+                parts.add(workers.get(parts.size()).begin(() -> progress.watch(part)).done());
             }
             progress.await(
                     scheduler, CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)));

@@ -7,6 +7,7 @@ import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.fs.SyncedOutput;
+import dev.logkv.engine.task.OutOfMemory;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -451,7 +452,10 @@ public final class Segment {
                 file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));
                 syncedBytes = used;
             } catch (Throwable failure) {
-                fsyncFailure = failure;
+                fsyncFailure = failure; // first: the test below may fail too
+                if (OutOfMemory.caused(failure)) {
+                    fsyncFailure = null; // the kernel has reported nothing
+                }
                 throw failure;
             }
         }

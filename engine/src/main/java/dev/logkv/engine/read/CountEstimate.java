@@ -49,7 +49,7 @@ final class CountEstimate {
         }
         long counted = 0;
         Range first = range.limit(Math.min(range.limit(), READ_MAX + 1));
-        try (StoreCursor cursor = readPath.scanUntracked(bucket, first)) {
+        try (StoreCursor cursor = readPath.scanUntracked(bucket, first, ReadPath.LATEST)) {
             cursor.entries().giveUpAfter(DEAD_KEYS_MAX);
             while (cursor.next()) {
                 counted++;

@@ -21,12 +21,21 @@ public final class Health {
     /** Part of the JVM's error message for a mapped page that could not be read or written. */
     private static final String FAULT_IN_MAPPING = "unsafe memory access";
 
-    private record Fault(String reason, @Nullable Throwable cause) {}
-
     private final Events events;
     private Consumer<? super LogKVException.ReadOnly> turnedReadOnly = _ -> {};
     private Consumer<LogKVException.Corruption> metCorruption = _ -> {};
-    private volatile @Nullable Fault fault;
+    private Runnable settle = () -> {};
+
+    /**
+     * Why the store is read-only, or null. Written after {@link #cause}, and without allocating.
+     */
+    private volatile @Nullable String reason;
+
+    private @Nullable Throwable cause;
+
+    /** Whether a write has failed that may yet become visible, see {@link #checkReadable}. */
+    private volatile boolean isUnsettled;
+
     private volatile boolean poisoned;
     private volatile boolean forReading;
     private volatile boolean closed;
@@ -74,17 +83,18 @@ public final class Health {
     public void openForReading() {
         forReading = true;
         poisoned = true;
-        fault = new Fault("it was opened with openReadOnly", null);
+        reason = "it was opened with openReadOnly";
         turnedReadOnly.accept(new LogKVException.ReadOnly());
     }
 
     /** Makes the store read-only. Only the first reason is kept. */
     public void turnReadOnly(String reason, @Nullable Throwable cause) {
         synchronized (this) {
-            if (fault != null) {
+            if (this.reason != null) {
                 return;
             }
-            fault = new Fault(reason, cause);
+            this.cause = cause;
+            this.reason = reason;
         }
         try {
             turnedReadOnly.accept(new LogKVException.ReadOnly(reason, cause));
@@ -96,11 +106,11 @@ public final class Health {
     }
 
     /** Calls the read-only listener again if it failed, for example for lack of memory or stack. */
-    private void notifyAgain(Fault present, LogKVException.ReadOnly refusal) {
+    private void notifyAgain(String present, LogKVException.ReadOnly refusal) {
         if (hasListenerFailed) {
             turnedReadOnly.accept(refusal);
             hasListenerFailed = false;
-            events.fire(new Event.TurnedReadOnly(present.reason(), present.cause()));
+            events.fire(new Event.TurnedReadOnly(present, cause));
         }
     }
 
@@ -114,26 +124,52 @@ public final class Health {
         }
     }
 
+    /** Sets what decides the outcome of a failed write. Call it before the first write. */
+    public void onUnsettled(Runnable settlement) {
+        settle = settlement;
+    }
+
+    /** Sets whether a write has failed with its outcome still open. Requires the write lock. */
+    public void setUnsettled(boolean unsettled) {
+        isUnsettled = unsettled;
+    }
+
+    public boolean isUnsettled() {
+        return isUnsettled && takesWrites();
+    }
+
+    /**
+     * Checks that the store is open, and settles a write that has failed for lack of memory. If a
+     * read missed that write and a later one saw it, the caller could build on the wrong state.
+     */
+    public void checkReadable() {
+        if (isUnsettled || closed) {
+            checkOpen();
+            if (reason == null) {
+                settle.run();
+            }
+        }
+    }
+
     public void checkWritable() {
         checkOpen();
         checkNotReadOnly();
     }
 
     public void checkNotReadOnly() {
-        Fault present = fault;
+        String present = reason;
         if (forReading) {
             throw new LogKVException.ReadOnly();
         }
         if (present != null) {
-            LogKVException.ReadOnly refusal =
-                    new LogKVException.ReadOnly(present.reason(), present.cause());
+            LogKVException.ReadOnly refusal = new LogKVException.ReadOnly(present, cause);
             notifyAgain(present, refusal);
             throw refusal;
         }
     }
 
     public boolean takesWrites() {
-        return !closed && fault == null;
+        return !closed && reason == null;
     }
 
     public boolean isClosed() {
@@ -150,18 +186,15 @@ public final class Health {
     }
 
     public boolean isReadOnly() {
-        return fault != null;
+        return reason != null;
     }
 
     public Optional<String> readOnlyReason() {
-        Fault present = fault;
+        String present = reason;
         if (present == null || forReading) {
             return Optional.empty();
         }
-        return Optional.of(
-                present.cause() == null
-                        ? present.reason()
-                        : present.reason() + ": " + present.cause());
+        return Optional.of(cause == null ? present : present + ": " + cause);
     }
 
     /**

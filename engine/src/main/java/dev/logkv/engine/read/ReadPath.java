@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * runs, newest first, for the newest visible operation on the key, and reads it in place.
  * Thread-safe. A read never waits for a writer. It takes a lock only to build or extend a
  * memtable's index of key order, range deletions or old versions.
+ *
+ * <p>A sequence number may exceed the visible one, if its operations are indexed: updates build on
+ * the pending group of synced writes in this way.
  */
 public final class ReadPath {
 
@@ -156,7 +159,7 @@ public final class ReadPath {
     }
 
     private byte @Nullable [] copy(int bucket, byte[] key, long sequence) {
-        health.checkOpen();
+        health.checkReadable();
         long hash = KeyHash.of(hashSeed, bucket, key);
         int read = reads.begin();
         View view = state.view();
@@ -175,13 +178,13 @@ public final class ReadPath {
         }
     }
 
-    /** Returns the current entry of a key, or null. */
-    public @Nullable Entry entry(int bucket, byte[] key) {
-        health.checkOpen();
+    /** Returns the entry that a key had at a sequence number, or null. */
+    public @Nullable Entry entry(int bucket, byte[] key, long sequence) {
+        health.checkReadable();
         long hash = KeyHash.of(hashSeed, bucket, key);
         View view = state.pin();
         try {
-            Operation found = find(view, hash, bucket, key, LATEST);
+            Operation found = find(view, hash, bucket, key, sequence);
             Entry entry = null;
             if (found != null && found.isLiveAt(clock.millis())) {
                 entry =
@@ -217,7 +220,7 @@ public final class ReadPath {
     }
 
     private List<byte @Nullable []> copies(int bucket, List<byte[]> keys, long sequence) {
-        health.checkOpen();
+        health.checkReadable();
         int read = reads.begin();
         View view = state.view();
         try {
@@ -313,7 +316,7 @@ public final class ReadPath {
             long nowMillis,
             @Nullable ReadSet reads,
             Function<? super MemorySegment, ? extends R> reader) {
-        health.checkOpen();
+        health.checkReadable();
         int measured = gets.next();
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
         long began = measured == 0 ? 0 : System.nanoTime();
@@ -391,12 +394,12 @@ public final class ReadPath {
     }
 
     /**
-     * Returns a cursor over the current entries of a range, without leak tracking. The caller must
-     * close it promptly.
+     * Returns a cursor over a range as it was at a sequence number, without leak tracking. The
+     * caller must close it promptly.
      */
-    public StoreCursor scanUntracked(int bucket, Range range) {
+    public StoreCursor scanUntracked(int bucket, Range range, long sequence) {
         KeyRange keys = KeyRange.of(bucket, range);
-        return scan(keys, range.limit(), LATEST, clock.millis(), Overlay.NONE, null);
+        return scan(keys, range.limit(), sequence, clock.millis(), Overlay.NONE, null);
     }
 
     /**
@@ -413,7 +416,7 @@ public final class ReadPath {
             long nowMillis,
             Overlay overlay,
             @Nullable Leaks leaks) {
-        health.checkOpen();
+        health.checkReadable();
         int measured = leaks == null ? 0 : measures.scans().next();
         long began = measured == 0 ? 0 : System.nanoTime();
         SkipHints hints = fork == null ? state.view().hints : fork;
@@ -426,6 +429,9 @@ public final class ReadPath {
             }
             settle(view);
             long visible = visible(sequence);
+            if (visible > state.visibleSequence()) { // other readers must not skip what it deletes
+                hints = hints.detached();
+            }
             var reader =
                     new LiveEntries.Reader(
                             view, visible, nowMillis, hints, gaps, hashSeed, verifies);
@@ -461,7 +467,7 @@ public final class ReadPath {
 
     /** Estimates the current number of entries in a range. */
     public long estimateCount(int bucket, Range range) {
-        health.checkOpen();
+        health.checkReadable();
         View view = state.pin();
         try {
             long count = new CountEstimate(this, view, bucket, range).count();

@@ -46,6 +46,11 @@ public final class SkipHints {
         return new SkipHints(bytesMax, this, forkBytes, gaps);
     }
 
+    /** Returns a copy that passes no gaps on, for a reader of writes that are not visible yet. */
+    SkipHints detached() {
+        return new SkipHints(bytesMax, null, new AtomicLong(), gaps);
+    }
+
     public boolean isEmpty() {
         return gaps.isEmpty();
     }

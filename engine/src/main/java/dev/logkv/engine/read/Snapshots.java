@@ -1,8 +1,7 @@
 package dev.logkv.engine.read;
 
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,16 +76,20 @@ public final class Snapshots {
 
     /** Takes a snapshot of the current state. The caller must {@link #release} it. */
     public synchronized Held take() {
-        return hold(Held.NO_TIME);
+        return hold(Held.NO_TIME, 0);
     }
 
-    /** Takes a snapshot for a transaction. */
-    public synchronized Held take(InstantSource clock) {
-        return hold(clock.millis());
+    /**
+     * Takes a snapshot for a transaction.
+     *
+     * @param sequenceMin may exceed the visible sequence number, to include pending synced writes
+     */
+    public synchronized Held take(InstantSource clock, long sequenceMin) {
+        return hold(clock.millis(), sequenceMin);
     }
 
-    private Held hold(long millis) {
-        Held held = new Held(state.visibleSequence(), millis, asked, newest);
+    private Held hold(long millis, long sequenceMin) {
+        Held held = new Held(Math.max(state.visibleSequence(), sequenceMin), millis, asked, newest);
         if (newest == null) {
             oldest = held;
         } else {
@@ -126,17 +129,12 @@ public final class Snapshots {
      */
     public synchronized long[] sequences() {
         asked++;
-        List<Long> all = new ArrayList<>();
-        for (Held held = oldest; held != null; held = held.newer) {
-            if (all.isEmpty() || all.getLast() != held.sequence) {
-                all.add(held.sequence);
-            }
-        }
         long visible = state.visibleSequence();
-        if (all.isEmpty() || all.getLast() != visible) {
-            all.add(visible);
+        LongStream.Builder all = LongStream.builder().add(visible);
+        for (Held held = oldest; held != null; held = held.newer) {
+            all.add(Math.min(held.sequence, visible)); // later operations are not in its input
         }
-        return all.stream().mapToLong(Long::longValue).toArray();
+        return all.build().sorted().distinct().toArray();
     }
 
     /**

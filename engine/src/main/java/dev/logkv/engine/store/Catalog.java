@@ -9,6 +9,8 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.feed.FeedReader;
+import dev.logkv.engine.read.ReadPath;
+import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.write.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,7 +71,8 @@ final class Catalog {
         Map<String, Slot> stored = new ConcurrentHashMap<>();
         Set<Integer> ids = new HashSet<>();
         try (Cursor cursor =
-                parts.readPath().scanUntracked(CatalogLayout.CATALOG_ID, Range.all())) {
+                parts.readPath()
+                        .scanUntracked(CatalogLayout.CATALOG_ID, Range.all(), ReadPath.LATEST)) {
             while (cursor.next()) {
                 byte[] key = cursor.key();
                 CatalogLayout.CatalogEntry entry =
@@ -121,14 +124,15 @@ final class Catalog {
 
     StoreBucket getOrCreate(String name) {
         StoreBucket existing = find(name);
-        return existing != null ? existing : create(name);
+        return existing != null && !existing.isDropping() ? existing : create(name);
     }
 
     private synchronized StoreBucket create(String name) {
         StoreBucket existing = find(name);
-        if (existing != null) {
+        if (existing != null && !existing.isDropping()) {
             return existing;
         }
+        drop(name); // completes a drop whose outcome is unknown
         int id = nextId;
         if (id == Integer.MAX_VALUE) {
             throw new IllegalStateException(
@@ -191,7 +195,8 @@ final class Catalog {
             bucket.dropped(sequence);
             return true;
         } catch (Throwable failure) {
-            bucket.dropping(false);
+            // After a shortage the drop may take effect, and later writes would be lost.
+            bucket.dropping(OutOfMemory.caused(failure) || failure instanceof StackOverflowError);
             throw failure;
         }
     }

@@ -1,7 +1,6 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Options;
-import dev.logkv.Resources;
 import dev.logkv.engine.cache.ReadResources;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
@@ -44,13 +43,14 @@ public record Environment(
      * Returns the production environment.
      *
      * @param name the store's name, used in thread names
-     * @param resources the threads and memory shared with other stores
+     * @param options has the threads and memory shared with other stores
      */
-    public static Environment real(FileSystem fileSystem, String name, Resources resources) {
-        StoreResources shared = StoreResources.of(resources);
+    public static Environment real(FileSystem fileSystem, String name, Options options) {
+        StoreResources shared = StoreResources.of(options.resources());
         return new Environment(
                 fileSystem,
-                new ThreadScheduler("logkv-" + name + "-", shared.threads()),
+                new ThreadScheduler(
+                        "logkv-" + name + "-", shared.threads(), options.stallTimeout().toMillis()),
                 InstantSource.system(),
                 () -> Entropy.SOURCE.nextLong(),
                 shared.memory(),

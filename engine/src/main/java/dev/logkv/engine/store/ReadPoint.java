@@ -23,15 +23,16 @@ record ReadPoint(
     }
 
     /** A transaction always verifies, because it may write what it reads. */
-    static ReadPoint ofTransaction(StoreParts parts) {
+    static ReadPoint ofTransaction(StoreParts parts, long sequenceMin) {
         return of(
                 parts,
                 parts.readPath().verifying(),
-                snapshots -> snapshots.take(parts.expiryClock()));
+                snapshots -> snapshots.take(parts.expiryClock(), sequenceMin));
     }
 
     private static ReadPoint of(
             StoreParts parts, ReadPath base, Function<Snapshots, Snapshots.Held> taking) {
+        parts.health().checkReadable();
         Snapshots snapshots = parts.snapshots();
         if (!parts.health().isForReading()) {
             return of(parts, base, taking, null);

@@ -60,11 +60,12 @@ final class Store extends StoreBucket implements LogKV {
         super(parts, "", CatalogLayout.DEFAULT_ID);
         this.parts = parts;
         this.reader = reader;
-        this.closer = new StoreCloser(parts, reader);
+
         this.catalog = new Catalog(parts);
         this.transactions = new Transactions(parts);
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
+        this.closer = new StoreCloser(parts, reader, feeds::close); // last: it must be closed
     }
 
     @Override
@@ -130,7 +131,7 @@ final class Store extends StoreBucket implements LogKV {
     public Transaction begin() {
         checkOpen();
         parts.transacting().checkRead(parts.events());
-        return new StoreTransaction(parts, true);
+        return new StoreTransaction(parts, true, null);
     }
 
     private void checkOpen() {
@@ -322,11 +323,7 @@ final class Store extends StoreBucket implements LogKV {
 
     @Override
     public void close() {
-        try {
-            closer.close(true);
-        } finally {
-            feeds.close();
-        }
+        closer.close(true);
     }
 
     /** For tests. */

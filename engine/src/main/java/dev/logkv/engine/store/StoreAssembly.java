@@ -159,14 +159,14 @@ final class StoreAssembly {
                         environment.memory(),
                         options.stallTimeout(),
                         view -> Math.max(tools.picker().debt(view.version()), garbage.debt()),
-                        measures);
+                        measures,
+                        toFlush);
         SpaceWait spaceWait =
                 new SpaceWait(scheduler, events, measures, toCompaction, options.stallTimeout());
         SegmentSupply supply =
                 new SegmentSupply(
                         factory,
                         finished,
-                        scheduler,
                         environment.memory(),
                         diskBudget,
                         spaceWait,
@@ -188,7 +188,6 @@ final class StoreAssembly {
                         !forReading);
         MemtableRebuilder rebuilder =
                 new MemtableRebuilder(
-                        scheduler,
                         environment.memory(),
                         events,
                         manifest.hashSeed(),
@@ -198,7 +197,7 @@ final class StoreAssembly {
         WriteLock writeLock = new WriteLock();
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveMemtable memtable =
-                new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer);
+                new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer, toSync);
         ActiveSegment active =
                 new ActiveSegment(
                         writeLock,
@@ -242,7 +241,9 @@ final class StoreAssembly {
                         state,
                         health,
                         throttle,
-                        environment.clock());
+                        environment.clock(),
+                        scheduler);
+        health.onUnsettled(writePath::settleDoubt);
         GroupCommit groupCommit =
                 new GroupCommit(
                         writePath,
@@ -339,12 +340,17 @@ final class StoreAssembly {
                         loads(context, flush, active, measures),
                         supervisor(supply, rebuilder, groupCommit),
                         measures);
-        if (forReading) {
-            health.openForReading();
-            parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
-        } else {
-            start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
-            startScrub(parts.supervisor(), context);
+        try {
+            if (forReading) {
+                health.openForReading();
+                parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
+            } else {
+                start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
+                startScrub(parts.supervisor(), context);
+            }
+        } catch (Throwable failure) {
+            parts.supervisor().close(); // the caller closes the files
+            throw failure;
         }
         return parts;
     }
@@ -375,7 +381,7 @@ final class StoreAssembly {
         return new Supervisor(
                 environment.scheduler(),
                 events,
-                RetryPolicy.DEFAULT,
+                RetryPolicy.DEFAULT.withPatience(options.stallTimeout()),
                 (task, cause) -> {
                     health.turnReadOnly(
                             "the background task '" + task + "' failed permanently", cause);

@@ -113,6 +113,10 @@ class StoreBucket implements Bucket {
         this.dropping = dropping;
     }
 
+    boolean isDropping() {
+        return dropping;
+    }
+
     void dropped(long sequence) {
         droppedAt = sequence;
     }
@@ -449,7 +453,7 @@ class StoreBucket implements Bucket {
     public @Nullable Entry entry(byte[] key) {
         Arguments.checkKey(key);
         checkRead();
-        return readPath.entry(id, key);
+        return readPath.entry(id, key, ReadPath.LATEST);
     }
 
     @Override

@@ -6,8 +6,11 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.View;
+import dev.logkv.engine.task.OutOfMemory;
+import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.SegmentSupply;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It waits briefly for point reads, and not at all for cursors. A reader whose memory is
  * released gets an {@link IllegalStateException} in its own thread, and nothing worse.
+ *
+ * <p>Every step can be repeated. If a {@linkplain OutOfMemory shortage} interrupts them, a worker
+ * that was registered at the open repeats them until they succeed, so the lock is released even if
+ * the caller never calls again.
  */
 final class StoreCloser {
 
@@ -32,18 +39,39 @@ final class StoreCloser {
 
     private static final long CALL_NANOS = 1_000_000;
 
+    /**
+     * The longest that a caller waits during a shortage, which may last until the caller returns.
+     */
+    private static final long PATIENCE_MILLIS_MAX = 5_000;
+
+    private static final long RETRY_MILLIS = 250;
+
     private final StoreParts parts;
+    private final long patienceMillis;
     private final LogShrinker shrinker;
 
     /** Null unless the store is read-only. */
     private final @Nullable StoreReader reader;
 
-    private volatile boolean closed;
+    private final Cleanup.Step closeFeeds;
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final Scheduler.Worker fallback;
 
-    StoreCloser(StoreParts parts, @Nullable StoreReader reader) {
+    // Guarded by this.
+    private boolean hasEndedLog;
+
+    /** The first failure that is not a shortage, until a caller has been told. */
+    private @Nullable Throwable failure;
+
+    /** Creates the closer. It must be closed, or its worker keeps the engine's threads alive. */
+    StoreCloser(StoreParts parts, @Nullable StoreReader reader, Cleanup.Step closeFeeds) {
         this.parts = parts;
         this.reader = reader;
+        this.closeFeeds = closeFeeds;
+        this.patienceMillis =
+                Math.min(parts.options().stallTimeout().toMillis(), PATIENCE_MILLIS_MAX);
         this.shrinker = new LogShrinker(parts);
+        this.fallback = parts.environment().scheduler().standBy("close", this::resume);
     }
 
     LogShrinker shrinker() {
@@ -62,25 +90,52 @@ final class StoreCloser {
      * @param shrinks whether to replace oversized log segments
      */
     void close(boolean shrinks) {
-        if (isClosed()) {
+        if (closed.isDone()) {
             return;
         }
+        Scheduler scheduler = parts.environment().scheduler();
+        long end = scheduler.millis() + patienceMillis;
         try {
             closeOnce(shrinks);
-        } finally {
-            parts.events().await();
+        } catch (Throwable t) {
+            parts.health().close();
+            fallback.wake();
+            if (!scheduler.await(closed, Math.max(0, end - scheduler.millis()))) {
+                throw t;
+            }
+        }
+        fallback.stop();
+        parts.events().await();
+        throwFailure();
+    }
+
+    private long resume() {
+        if (!parts.health().isClosed()) {
+            return Scheduler.UNTIL_WOKEN;
+        }
+        try {
+            closeOnce(false);
+            return Scheduler.DONE;
+        } catch (Throwable t) {
+            return RETRY_MILLIS;
         }
     }
 
-    /**
-     * Synchronized to wait for a concurrent close, so that the directory can be reopened on return.
-     */
-    private synchronized boolean isClosed() {
-        return closed;
+    private synchronized void throwFailure() {
+        Throwable cause = failure;
+        failure = null;
+        if (cause != null) {
+            throw new LogKVException.Io(
+                    "the store in "
+                            + parts.directory().path()
+                            + " is closed, but an error occurred",
+                    cause);
+        }
     }
 
+    /** Synchronized to wait for a concurrent close, so that the directory can be reopened. */
     private synchronized void closeOnce(boolean shrinks) {
-        if (closed) {
+        if (closed.isDone()) {
             return;
         }
         parts.writePath().close();
@@ -97,9 +152,8 @@ final class StoreCloser {
                     .call(
                             "close",
                             () -> {
-                                closed = true; // only once the engine thread is running
                                 closeFiles(shrinks);
-                                return Boolean.TRUE;
+                                return closed.complete(true);
                             });
         } catch (Exception e) {
             throw Faults.rethrow(e);
@@ -107,10 +161,9 @@ final class StoreCloser {
     }
 
     private void closeFiles(boolean shrinks) {
-        Cleanup cleanup = new Cleanup();
         parts.checkpointer().close();
         shrinker.await();
-        cleanup.run(parts.loads()::close);
+        run(parts.loads()::close);
         if (reader != null) {
             reader.await();
         }
@@ -118,35 +171,48 @@ final class StoreCloser {
         for (int i = 0; i < READS_AWAITED && !parts.reads().await(ticket); i++) {
             // a long read is in progress
         }
-        if (!parts.health().isPoisoned()) {
-            cleanup.run(parts.writePath()::endLog);
+        if (!hasEndedLog) {
+            if (!parts.health().isPoisoned()) {
+                run(parts.writePath()::endLog);
+            }
+            run(this::deleteUnused);
+            if (shrinks && failure == null) {
+                run(shrinker::atClose);
+                run(this::deleteUnused); // the short segment, if the roll has failed
+            }
+            hasEndedLog = true;
         }
-        cleanup.run(this::deleteUnused);
-        if (shrinks && cleanup.failure() == null) {
-            cleanup.run(shrinker::atClose);
-            cleanup.run(this::deleteUnused); // the short segment, if the roll has failed
-        }
-        cleanup.run(patiently(parts.reclaimer()::close));
-        cleanup.run(parts.finished()::deletePassing);
+        run(patiently(parts.reclaimer()::close));
+        run(parts.finished()::deletePassing);
         View view = parts.state().view();
         for (Memtable memtable : view.memtables()) {
-            cleanup.run(memtable::close);
+            run(memtable::close);
         }
         for (Segment segment : view.segments()) {
-            cleanup.run(patiently(segment::close));
+            run(patiently(segment::close));
         }
-        cleanup.run(patiently(parts.writePath()::closeActive));
+        run(patiently(parts.writePath()::closeActive));
         if (reader != null) {
-            cleanup.run(patiently(reader::close));
+            run(patiently(reader::close));
         }
-        cleanup.run(patiently(parts.tables()::close));
-        cleanup.run(parts.directory()::close);
-        if (cleanup.failure() != null) {
-            throw new LogKVException.Io(
-                    "the store in "
-                            + parts.directory().path()
-                            + " is closed, but an error occurred",
-                    cleanup.failure());
+        run(patiently(parts.tables()::close));
+        run(closeFeeds);
+        run(parts.directory()::close);
+    }
+
+    /** Runs a step, and keeps its failure. Only a shortage keeps the later steps from running. */
+    private void run(Cleanup.Step step) {
+        try {
+            step.run();
+        } catch (Throwable t) {
+            if (OutOfMemory.caused(t)) {
+                throw Faults.rethrow(t);
+            }
+            if (failure == null) {
+                failure = t;
+            } else if (failure != t) {
+                failure.addSuppressed(t);
+            }
         }
     }
 
@@ -169,14 +235,14 @@ final class StoreCloser {
     }
 
     /**
-     * Deletes the preallocated next segment. A poisoned store keeps it, because the log may start
-     * with that segment by now; the next open decides.
+     * Deletes the preallocated next segment. A store that is poisoned or in doubt keeps it, because
+     * the log may start with that segment by now; the next open decides.
      */
     private void deleteUnused() throws Exception {
         SegmentSupply.Ready unused = parts.supply().surrender();
         if (unused != null) {
             unused.memory().close();
-            if (parts.health().isPoisoned()) {
+            if (parts.health().isPoisoned() || parts.active().isInDoubt()) {
                 unused.segment().close();
             } else {
                 parts.factory().delete(unused.segment());

@@ -13,14 +13,14 @@ import dev.logkv.engine.feed.FeedReader;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.LogGap;
+import dev.logkv.engine.task.Queues;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +60,10 @@ final class StoreFeed implements ChangeFeed {
 
     private final FileAction unlock;
     private final UnacknowledgedPositions passed = new UnacknowledgedPositions();
-    private final Queue<FeedReader.Found> ahead = new ArrayDeque<>();
+    private final Queue<FeedReader.Found> ahead = Queues.failureAtomic();
 
     /** Buckets created since {@link #next} last returned. */
-    private final List<String> pending = new ArrayList<>();
+    private List<String> pending = List.of();
 
     private List<String> created = List.of();
 
@@ -134,8 +134,8 @@ final class StoreFeed implements ChangeFeed {
     }
 
     private synchronized @Nullable ChangeBatch deliver(@Nullable ChangeBatch batch) {
-        created = List.copyOf(pending);
-        pending.clear();
+        created = pending;
+        pending = List.of();
         return batch;
     }
 
@@ -148,16 +148,16 @@ final class StoreFeed implements ChangeFeed {
             if (ahead.isEmpty()) {
                 run("changes", this::readAhead);
             }
-            FeedReader.Found found = ahead.poll();
+            FeedReader.Found found = ahead.peek();
+            if (found != null) {
+                note(found); // before the feed moves, since memory may run out
+                ahead.remove();
+            }
             point = found == null ? reader.point() : found.end();
             sequence = Math.max(sequence, point.sequence());
             if (found == null) {
                 return null;
             }
-            if (hold != null && hold.isNamed()) {
-                passed.add(point.log());
-            }
-            pending.addAll(found.created());
             if (found.batch() != null) {
                 givenSequence = point.sequence();
                 return found.batch();
@@ -165,9 +165,18 @@ final class StoreFeed implements ChangeFeed {
         }
     }
 
+    private void note(FeedReader.Found found) {
+        if (hold != null && hold.isNamed()) {
+            passed.add(found.end().log());
+        }
+        if (!found.created().isEmpty()) {
+            pending = Stream.concat(pending.stream(), found.created().stream()).toList();
+        }
+    }
+
     private void readAhead() throws IOException {
         try {
-            ahead.addAll(reader.read(AHEAD_BYTES, parts.environment().scheduler().millis()));
+            reader.read(ahead, AHEAD_BYTES, parts.environment().scheduler().millis());
         } catch (LogKVException.Corruption cause) {
             throw FeedLosses.withRemedy(cause);
         }

@@ -72,10 +72,7 @@ public final class StoreOpener {
     /** Opens the store in a directory of the real file system. */
     public static LogKV open(Path directory, Options options) {
         String name = String.valueOf(directory.getFileName());
-        return open(
-                Environment.real(new DiskFileSystem(), name, options.resources()),
-                directory,
-                options);
+        return open(Environment.real(new DiskFileSystem(), name, options), directory, options);
     }
 
     /** See {@link LogKV#compressionOf}. */
@@ -96,7 +93,7 @@ public final class StoreOpener {
     /** Opens an empty store that exists until it is closed. */
     public static LogKV inMemory(Options options) {
         MemoryFileSystem fileSystem = new MemoryFileSystem();
-        Environment environment = Environment.real(fileSystem, "memory", options.resources());
+        Environment environment = Environment.real(fileSystem, "memory", options);
         return open(
                 environment,
                 Path.of("in-memory"),
@@ -156,7 +153,7 @@ public final class StoreOpener {
         try {
             return new Store(parts);
         } catch (Throwable failure) {
-            Cleanup.after(failure, new StoreCloser(parts, null)::close);
+            Cleanup.after(failure, new StoreCloser(parts, null, () -> {})::close);
             throw failure;
         }
     }
@@ -165,9 +162,7 @@ public final class StoreOpener {
     public static LogKV openReadOnly(Path directory, Options options) {
         String name = String.valueOf(directory.getFileName());
         return openReadOnly(
-                Environment.real(new DiskFileSystem(), name, options.resources()),
-                directory,
-                options);
+                Environment.real(new DiskFileSystem(), name, options), directory, options);
     }
 
     /** Opens a store read-only in a directory of any file system. */
@@ -197,7 +192,7 @@ public final class StoreOpener {
         try {
             return new Store(reader);
         } catch (Throwable failure) {
-            Cleanup.after(failure, new StoreCloser(reader.parts(), reader)::close);
+            Cleanup.after(failure, new StoreCloser(reader.parts(), reader, () -> {})::close);
             throw failure;
         }
     }

@@ -21,6 +21,7 @@ import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.Commit;
+import dev.logkv.engine.write.Invitation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.time.Duration;
@@ -69,6 +70,11 @@ final class StoreTransaction implements Transaction {
     /** Tracks a transaction that the caller must close; null for other transactions. */
     private final Leaks.@Nullable Handle handle;
 
+    /** The invitation under which this attempt runs, or null. */
+    private final @Nullable Invitation invitation;
+
+    private @Nullable Invitation next;
+
     private volatile boolean ended;
 
     /**
@@ -84,13 +90,16 @@ final class StoreTransaction implements Transaction {
      * Begins a transaction.
      *
      * @param isCallers whether the caller commits and closes it, and so may leak it
+     * @param invitation lets it build on a pending group of synced writes, or null
      */
-    StoreTransaction(StoreParts parts, boolean isCallers) {
+    StoreTransaction(StoreParts parts, boolean isCallers, @Nullable Invitation invitation) {
         this.parts = parts;
         this.clock = parts.expiryClock();
-        ReadPoint began = ReadPoint.ofTransaction(parts);
-        this.beginning = began;
+        this.invitation = invitation;
         this.batch = new BatchBuilder(parts.writePath(), clock, writes);
+        ReadPoint began =
+                ReadPoint.ofTransaction(parts, invitation == null ? 0 : invitation.sequence());
+        this.beginning = began;
         try {
             this.handle = isCallers ? parts.leaks().opened(this, KIND, began::end) : null;
         } catch (Throwable failure) {
@@ -387,13 +396,17 @@ final class StoreTransaction implements Transaction {
         if (!end()) {
             throw endedException();
         }
-        commitNow(durability);
+        commitNow(durability, false);
     }
 
-    /** Commits atomically. Only the thread whose {@link #end} returned true may call it. */
-    void commitNow(Durability durability) {
+    /**
+     * Commits atomically. Only the thread whose {@link #end} returned true may call it.
+     *
+     * @param isRetried see {@link Commit#setAttempt}
+     */
+    void commitNow(Durability durability, boolean isRetried) {
         if (CacheOnly.isActive()) { // it has ended, so a miss could not be retried
-            CacheOnly.suspend(() -> commitNow(durability));
+            CacheOnly.suspend(() -> commitNow(durability, isRetried));
             return;
         }
         try {
@@ -403,13 +416,27 @@ final class StoreTransaction implements Transaction {
                 return;
             }
             commit.checkAhead();
-            parts.groupCommit().write(commit, durability);
+            write(commit, durability, isRetried);
         } catch (LogKVException.Conflict e) {
             conflict = e;
             throw e;
         } finally {
             release();
         }
+    }
+
+    private void write(Commit commit, Durability durability, boolean isRetried) {
+        commit.setAttempt(invitation, isRetried);
+        try {
+            parts.groupCommit().write(commit, durability);
+        } finally {
+            next = commit.received();
+        }
+    }
+
+    /** Returns the invitation for the next attempt after a conflict, or null. */
+    @Nullable Invitation next() {
+        return next;
     }
 
     /**

@@ -51,8 +51,8 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     }
 
     void exit() {
-        set(null);
         RUNNING.decrementAndGet(stripe());
+        set(null);
     }
 
     private static int stripe() {

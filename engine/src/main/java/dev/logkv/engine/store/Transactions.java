@@ -8,6 +8,7 @@ import dev.logkv.Transaction;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.store.TransactionScope.CallbackKind;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.write.Invitation;
 import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class Transactions {
 
     /** The number of attempts made without a pause. */
     private static final int AT_ONCE = 3;
+
+    /** The longest body that gets an {@link Invitation}, since other writers wait for it. */
+    private static final long QUICK_MILLIS = 1;
 
     /** The first backoff pause; it doubles with each attempt. */
     private static final long PAUSE_NANOS = 20_000;
@@ -66,14 +70,21 @@ final class Transactions {
         Scheduler scheduler = parts.environment().scheduler();
         Conflicts conflicts = new Conflicts();
         long endMillis = Long.MAX_VALUE;
+        Invitation invitation = null;
         while (true) {
-            StoreTransaction transaction = new StoreTransaction(parts, false);
+            StoreTransaction transaction = new StoreTransaction(parts, false, invitation);
             try {
-                return runOnce(callback, body, transaction, durability);
+                return runOnce(
+                        callback, body, transaction, durability, conflicts.count() < ATTEMPTS - 1);
             } catch (LogKVException.Conflict e) {
                 checkOwn(e, transaction);
                 conflicts.add(e);
+            } finally {
+                if (invitation != null && transaction.next() == null) {
+                    awaitVisible(invitation);
+                }
             }
+            invitation = transaction.next();
             if (conflicts.count() >= ATTEMPTS) {
                 if (!conflicts.isLastExpiry()) {
                     return runWithPriority(
@@ -84,9 +95,24 @@ final class Transactions {
                 }
                 endMillis = Math.min(endMillis, scheduler.millis() + EXPIRY_RETRY_MILLIS);
             }
-            if (conflicts.count() >= AT_ONCE) {
+            if (conflicts.count() >= AT_ONCE && invitation == null) {
                 scheduler.pause(PAUSE_NANOS << (Math.min(conflicts.count(), ATTEMPTS) - AT_ONCE));
             }
+        }
+    }
+
+    /** Holds back the result of an attempt until the writes that it has read are durable. */
+    private void awaitVisible(Invitation invitation) {
+        invitation.decline();
+        if (parts.state().visibleSequence() < invitation.sequence()) {
+            parts.writePath().settleDoubt();
+        }
+        if (parts.state().visibleSequence() < invitation.sequence()) {
+            parts.health().checkOpen();
+            throw new LogKVException.Io(
+                    "the transaction has read writes that could not be synced to disk: "
+                            + parts.health().readOnlyReason().orElse("the store has failed"),
+                    null);
         }
     }
 
@@ -99,9 +125,9 @@ final class Transactions {
             throws X {
         try (StarvationGuard.Turn turn = parts.starvationGuard().begin(reads)) {
             while (true) {
-                StoreTransaction transaction = new StoreTransaction(parts, false);
+                StoreTransaction transaction = new StoreTransaction(parts, false, null);
                 try {
-                    return runOnce(callback, body, transaction, durability);
+                    return runOnce(callback, body, transaction, durability, false);
                 } catch (LogKVException.Conflict e) {
                     checkOwn(e, transaction);
                     conflicts.add(e);
@@ -128,11 +154,15 @@ final class Transactions {
             CallbackKind callback,
             Attempt<T, X> body,
             StoreTransaction transaction,
-            Durability durability)
+            Durability durability,
+            boolean isRetried)
             throws X {
         T result;
-        parts.transacting().enter(callback);
+        Scheduler scheduler = parts.environment().scheduler();
+        boolean mayBeInvited = isRetried && durability == Durability.SYNC;
+        long began = mayBeInvited ? scheduler.millis() : 0;
         try {
+            parts.transacting().enter(callback);
             result = body.run(transaction);
         } catch (Throwable failure) {
             transaction.close();
@@ -145,7 +175,8 @@ final class Transactions {
             parts.transacting().exit();
         }
         if (transaction.end()) { // the body may have closed it to abort
-            transaction.commitNow(durability);
+            transaction.commitNow(
+                    durability, mayBeInvited && scheduler.millis() - began <= QUICK_MILLIS);
         }
         return result;
     }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.task;
 
-import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ final class CallbackDispatcher<T> {
     private final Runnable round = this::deliver; // preallocated: memory may run out later
 
     // Guarded by this.
-    private final Queue<T> waiting = new ArrayDeque<>();
+    private final Queue<T> waiting = Queues.failureAtomic();
     private boolean isUnderWay;
     private Scheduler.@Nullable Errand latest;
     private long dropped;

@@ -3,6 +3,7 @@ package dev.logkv.engine.task;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +22,21 @@ import org.jspecify.annotations.Nullable;
  * above its limit, timer-driven work does not reset that idle time. The watcher exits once no
  * threads and no workers remain.
  *
+ * <p>The process may become unable to start threads. So {@value #THREADS_MIN} threads stay while
+ * there are workers. After a start has failed, workers take turns on the threads that exist.
+ *
  * <p>Thread-safe. The pool's monitor is held only briefly.
  */
 public final class EngineThreads {
 
     /** The soft limit. With the watcher and the thread that opens a store, the total is eight. */
     static final int THREADS_MAX = 6;
+
+    /** One for a task, and one for the task that it may wait for. */
+    static final int THREADS_MIN = 2;
+
+    /** The time between attempts to start a thread. Each failure can cost a full collection. */
+    private static final long RESTART_NANOS = 500_000_000;
 
     /** Longer than nearly all turns, and short enough for a caller to wait. */
     private static final long PATIENCE_MILLIS = 10;
@@ -49,6 +59,14 @@ public final class EngineThreads {
     private static final long OVER = -1;
 
     private static final EngineThreads SHARED = new EngineThreads();
+
+    private final Consumer<Thread> starter;
+
+    /** Why the last attempt to start a thread failed, or null. Written by the watcher. */
+    private volatile @Nullable Error startFailure;
+
+    /** When that attempt was made. Confined to the watcher. */
+    private long startFailureNanos;
 
     // All guarded by this.
     private @Nullable ThreadWorker firstInQueue;
@@ -77,32 +95,43 @@ public final class EngineThreads {
     private long watchNanos;
 
     /** Creates a pool that is separate from the shared one. */
-    public EngineThreads() {}
+    public EngineThreads() {
+        this(Thread::start);
+    }
+
+    /**
+     * @param starter starts each thread; tests make it fail
+     */
+    EngineThreads(Consumer<Thread> starter) {
+        this.starter = starter;
+    }
 
     /** Returns the default pool of the JVM. */
     public static EngineThreads shared() {
         return SHARED;
     }
 
-    /** Registers a worker and queues its first turn. */
-    void start(ThreadWorker worker) {
-        synchronized (this) {
-            timed.ensureCapacity(workers + 1);
-            if (watch == null) {
-                Thread started = ThreadScheduler.engineThread("logkv-watch", this::watch);
-                started.start();
-                watch = started;
-            }
-            workers++;
+    /** Starts a thread, which need not belong to the pool. */
+    void start(Thread thread) {
+        starter.accept(thread);
+    }
+
+    /** Registers a worker, which runs once it is woken. */
+    synchronized void register(ThreadWorker worker) {
+        timed.ensureCapacity(workers + 1);
+        if (watch == null) {
+            Thread started = ThreadScheduler.engineThread("logkv-watch", this::watch);
+            start(started);
+            watch = started;
         }
-        enqueue(worker);
+        workers++;
     }
 
     /** Registers a worker and starts a dedicated thread for all its turns. */
     void startConfined(ThreadWorker worker) {
         EngineThread own = new EngineThread(this, worker);
         worker.thread = own;
-        own.start();
+        start(own);
         synchronized (this) {
             workers++;
         }
@@ -145,7 +174,7 @@ public final class EngineThreads {
             }
             hot = at;
         }
-        if (threads - waiting < THREADS_MAX) {
+        if (threads - waiting < THREADS_MAX && (hot == null || startFailure == null)) {
             return watch;
         }
         if (hot != null) {
@@ -161,12 +190,7 @@ public final class EngineThreads {
     void stop(ThreadWorker worker) {
         boolean interrupted = false;
         synchronized (this) {
-            if (!worker.stopped) {
-                worker.stopped = true;
-                forgetTime(worker);
-                workers--;
-                LockSupport.unpark(workers == 0 ? watch : null);
-            }
+            retire(worker);
             EngineThread host = worker.thread;
             if (host != null && host.isIdle) {
                 unbind(host, worker);
@@ -183,6 +207,34 @@ public final class EngineThreads {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Ends a worker without waiting for its turn. Idempotent. */
+    synchronized void retire(ThreadWorker worker) {
+        if (worker.stopped) {
+            return;
+        }
+        worker.stopped = true;
+        forgetTime(worker);
+        if (--workers == 0) {
+            LockSupport.unpark(watch);
+            for (EngineThread at = newestIdle; at != null; at = at.older) {
+                LockSupport.unpark(at); // the last threads have no timeout
+            }
+        }
+    }
+
+    /** Returns whether the last attempt to start a thread has failed. */
+    boolean isStarved() {
+        return startFailure != null;
+    }
+
+    /** See {@link Scheduler.Worker#starvation}. */
+    synchronized @Nullable Error starvation(ThreadWorker worker, long millis) {
+        long waitedMillis = (System.nanoTime() - worker.queuedNanos) / 1_000_000;
+        return worker.isQueued && waitedMillis >= Math.max(millis, 2 * PATIENCE_MILLIS)
+                ? startFailure
+                : null;
     }
 
     /**
@@ -229,7 +281,9 @@ public final class EngineThreads {
                 notifyAll();
                 own = null;
             }
-            if (own != null && own.isDue(now)) {
+            if (startFailure != null && !thread.isConfined && takeFirst(thread, own, now)) {
+                parkNanos = AT_ONCE;
+            } else if (own != null && own.isDue(now)) {
                 noteCall(thread, own, now);
                 parkNanos = AT_ONCE;
             } else if (thread.isConfined) {
@@ -276,12 +330,16 @@ public final class EngineThreads {
         long since = threads - waiting > THREADS_MAX ? thread.calledNanos : thread.workedNanos;
         long lingersNanos = LINGER_NANOS - (now - since);
         if (lingersNanos <= 0) {
-            threads--;
-            LockSupport.unpark(threads == 0 ? watch : null);
             if (own != null) {
+                thread.worker = null;
+                thread.callSpare();
                 part(own, now);
             }
-            return OVER;
+            if (threads > THREADS_MIN || workers == 0) {
+                threads--;
+                LockSupport.unpark(threads == 0 ? watch : null);
+                return OVER;
+            }
         }
         thread.isIdle = true;
         thread.older = newestIdle;
@@ -289,6 +347,9 @@ public final class EngineThreads {
             newestIdle.newer = thread;
         }
         newestIdle = thread;
+        if (lingersNanos <= 0) {
+            return ThreadWorker.DELAY_NANOS_MAX;
+        }
         return own == null ? lingersNanos : Math.min(lingersNanos, own.untilDue(now));
     }
 
@@ -355,8 +416,8 @@ public final class EngineThreads {
         while (parkNanos != OVER) {
             if (parkNanos > 0) {
                 LockSupport.parkNanos(this, parkNanos);
-            } else if (!startThread()) {
-                LockSupport.parkNanos(this, PATIENCE_NANOS);
+            } else {
+                startThread();
             }
             Thread.interrupted(); // a set flag would make every park return at once
             parkNanos = watchOnce();
@@ -412,6 +473,12 @@ public final class EngineThreads {
 
     /** Returns whether a queued worker needs a new thread. */
     private boolean isShort(long now) {
+        if (startFailure != null && now - startFailureNanos < RESTART_NANOS) {
+            return false;
+        }
+        if (startFailure == null && workers > 0 && threads < THREADS_MIN) {
+            return true;
+        }
         ThreadWorker unserved = firstInQueue;
         for (int i = 0; i < starting && unserved != null; i++) {
             unserved = unserved.nextInQueue;
@@ -428,16 +495,17 @@ public final class EngineThreads {
      * Starts a thread. If memory is short, the existing threads do the work and the watcher
      * retries.
      */
-    private boolean startThread() {
+    private void startThread() {
         try {
-            new EngineThread(this, null).start();
-            return true;
-        } catch (OutOfMemoryError e) {
+            start(new EngineThread(this, null));
+            startFailure = null;
+        } catch (Error e) {
+            startFailure = e;
+            startFailureNanos = System.nanoTime();
             synchronized (this) {
                 threads--;
                 starting--;
             }
-            return false;
         }
     }
 }

@@ -21,16 +21,15 @@ final class PoolWait implements ForkJoinPool.ManagedBlocker {
         this.nanos = nanos;
     }
 
-    /** Returns whether a future completes in time. Waits through interrupts, and preserves them. */
-    static boolean isDoneWithin(CompletableFuture<?> future, long millis) {
-        PoolWait wait = new PoolWait(TimeUnit.MILLISECONDS.toNanos(millis));
+    /** Waits up to a timeout for a future. Waits through interrupts, and preserves them. */
+    static void await(CompletableFuture<?> future, long nanos) {
+        PoolWait wait = new PoolWait(nanos);
         CompletableFuture<?> unused = future.whenComplete((_, _) -> wait.done.countDown());
         try {
             ForkJoinPool.managedBlock(wait);
-        } catch (InterruptedException | RejectedExecutionException e) {
+        } catch (InterruptedException | RejectedExecutionException | OutOfMemoryError e) {
             wait.block(); // the pool is stopping, or cannot start a spare worker
         }
-        return future.isDone();
     }
 
     @Override

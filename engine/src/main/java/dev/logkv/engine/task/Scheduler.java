@@ -20,6 +20,12 @@ public interface Scheduler {
      */
     long AFTER_THROW_MILLIS = 1_000;
 
+    /** The result of {@link Step#run} that ends the worker, like {@link Worker#stop}. */
+    long DONE = Long.MIN_VALUE;
+
+    /** The interval at which a wait checks that what it waits for can still happen. */
+    long WATCH_MILLIS = 250;
+
     /** The body of a worker. One execution of it is called a turn. */
     @FunctionalInterface
     interface Step {
@@ -55,6 +61,14 @@ public interface Scheduler {
          * @throws IllegalStateException if the step itself calls it
          */
         void stop();
+
+        /**
+         * Returns why no thread can be started, if this worker has waited at least this long for
+         * one. Otherwise returns null.
+         */
+        default @Nullable Error starvation(long millis) {
+            return null;
+        }
     }
 
     /**
@@ -63,6 +77,14 @@ public interface Scheduler {
      * @param name identifies the worker in thread names and messages
      */
     Worker start(String name, Step step);
+
+    /**
+     * Like {@link #start}, but the first turn may wait for a wake-up. Since that does not allocate,
+     * the step can take over work that has failed for lack of memory.
+     */
+    default Worker standBy(String name, Step step) {
+        return start(name, step);
+    }
 
     /**
      * Starts a worker whose turns all run on one thread, for work that keeps thread-confined memory
@@ -74,6 +96,8 @@ public interface Scheduler {
      * Runs an action on an engine thread, and returns its result or rethrows its exception
      * unwrapped. Uninterruptible; preserves the interrupt flag. Application threads do their I/O
      * through this method.
+     *
+     * @throws OutOfMemoryError if no thread became available; the action has not run
      */
     <T extends @Nullable Object> T call(String name, Callable<T> action) throws Exception;
 
@@ -104,7 +128,7 @@ public interface Scheduler {
     /**
      * Waits for a future and returns its result. Uninterruptible; preserves the interrupt flag. A
      * step may call this too, and other workers keep running meanwhile. The caller must hold no
-     * lock that a worker could need to complete the future.
+     * lock that a worker could need to complete the future. A full heap does not end the wait.
      *
      * @throws java.util.concurrent.CompletionException if it completed with an exception
      * @throws java.util.concurrent.CancellationException if it was cancelled
@@ -119,6 +143,19 @@ public interface Scheduler {
      * @return whether the future is done
      */
     boolean await(CompletableFuture<?> future, long millis);
+
+    /**
+     * Waits for a future, and ignores its outcome. Otherwise like {@link
+     * #await(CompletableFuture)}.
+     *
+     * @param watchdog runs at first and then every {@link #WATCH_MILLIS}; throws to end the wait
+     */
+    default void await(CompletableFuture<?> future, Runnable watchdog) {
+        while (!future.isDone()) {
+            watchdog.run();
+            await(future, WATCH_MILLIS);
+        }
+    }
 
     /**
      * Sleeps for at least the given time. Uninterruptible; preserves the interrupt flag. The caller

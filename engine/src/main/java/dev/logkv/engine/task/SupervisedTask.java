@@ -1,16 +1,27 @@
 package dev.logkv.engine.task;
 
+import dev.logkv.LogKVException;
 import dev.logkv.Stats;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A handle to a background task that a {@link Supervisor} runs. Thread-safe. */
 public final class SupervisedTask {
 
+    private final String name;
     private final TaskRun run;
+    private final Scheduler scheduler;
+    private final long patienceMillis;
+    private final Runnable watchdog = this::checkShortage;
     private final Scheduler.Worker worker;
 
-    SupervisedTask(TaskRun run, Scheduler.Worker worker) {
+    /** Starts the task. */
+    SupervisedTask(String name, TaskRun run, Scheduler scheduler, long patienceMillis) {
+        this.name = name;
         this.run = run;
-        this.worker = worker;
+        this.scheduler = scheduler;
+        this.patienceMillis = patienceMillis;
+        this.worker = scheduler.start(name, run);
     }
 
     /**
@@ -20,6 +31,31 @@ public final class SupervisedTask {
      */
     public void signal() {
         worker.wake();
+    }
+
+    /** See {@link Signal#await}. */
+    void await(CompletableFuture<?> result) {
+        scheduler.await(result, watchdog);
+    }
+
+    void checkShortage() {
+        Throwable cause = shortage(Math.max(1, patienceMillis - Scheduler.WATCH_MILLIS));
+        if (cause != null) {
+            throw explain(cause);
+        }
+    }
+
+    /** Returns the shortage that has held up the task for at least this long, or null. */
+    @Nullable Throwable shortage(long millis) {
+        Throwable starvation = worker.starvation(millis);
+        return starvation != null ? starvation : run.shortage(millis);
+    }
+
+    LogKVException.Io explain(Throwable shortage) {
+        return new LogKVException.Io(
+                "the background task '%s' cannot run, because the process is out of memory or threads (%s); the store resumes by itself when that ends"
+                        .formatted(name, shortage),
+                shortage);
     }
 
     Stats.TaskStats stats() {

@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * Runs the background tasks of a store and retries them when they fail. A task that throws anything
  * runs again after a bounded, growing delay. If it keeps failing, it is abandoned and the store
- * becomes read-only. Every failure is reported in events and metrics.
+ * becomes read-only, unless the cause is a {@linkplain OutOfMemory shortage}: then it is retried
+ * for as long as that lasts. Every failure is reported in events and metrics.
  *
  * <p>Modelled on the supervision trees of Erlang/OTP, with one level and a delay between restarts.
  * Thread-safe.
@@ -36,7 +37,7 @@ public final class Supervisor implements AutoCloseable {
     private final Escalation escalation;
 
     /** In start order. This list's monitor guards the list and {@link #closed}. */
-    private final List<SupervisedTask> tasks = new ArrayList<>();
+    private final ArrayList<SupervisedTask> tasks = new ArrayList<>();
 
     private boolean closed;
 
@@ -65,7 +66,9 @@ public final class Supervisor implements AutoCloseable {
                 throw new IllegalStateException(
                         "the supervisor is closed and cannot start '" + name + "'");
             }
-            SupervisedTask supervised = new SupervisedTask(run, scheduler.start(name, run));
+            tasks.ensureCapacity(tasks.size() + 1); // a started task must get stopped
+            SupervisedTask supervised =
+                    new SupervisedTask(name, run, scheduler, policy.patienceMillis());
             tasks.add(supervised);
             return supervised;
         }
@@ -83,14 +86,17 @@ public final class Supervisor implements AutoCloseable {
 
     /**
      * Stops all tasks in reverse start order, because later ones may depend on earlier ones. Waits
-     * for runs in progress to finish. Idempotent and thread-safe. A task must not call it.
+     * for runs in progress to finish. Idempotent and thread-safe, and does not allocate. A task
+     * must not call it.
      */
     @Override
     public void close() {
         synchronized (tasks) {
             closed = true;
         }
-        started().reversed().forEach(SupervisedTask::stop); // no lock: a task may call stats
+        for (int i = tasks.size() - 1; i >= 0; i--) { // no lock: a task may call stats
+            tasks.get(i).stop();
+        }
     }
 
     private List<SupervisedTask> started() {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failure may be an {@link OutOfMemoryError}, and memory may still be short while it is
  * handled. So the state is updated first, without allocating, and the failure is reported
- * afterwards, when a second error does no harm.
+ * afterwards, when a second error does no harm. Such a {@linkplain OutOfMemory shortage} never
+ * escalates.
  *
  * <p>One worker runs all turns. Any thread may read the statistics.
  */
@@ -52,6 +53,15 @@ final class TaskRun implements Scheduler.Step {
     private long failures;
     private @Nullable Throwable lastFailure;
     private int failuresInRow;
+
+    /** How many of those were not due to a shortage. */
+    private int faultsInRow;
+
+    /** The last run's failure, if it was due to a shortage, and when that began. */
+    private volatile @Nullable Throwable shortage;
+
+    private long shortageMillis;
+
     private long dueMillis;
 
     TaskRun(
@@ -88,6 +98,17 @@ final class TaskRun implements Scheduler.Step {
                 Optional.ofNullable(lastFailure).map(Throwable::toString));
     }
 
+    /** Returns the last failure, if a shortage has made the task fail for at least this long. */
+    @Nullable Throwable shortage(long millis) {
+        if (shortage == null) {
+            return null;
+        }
+        synchronized (this) {
+            boolean isRetrying = state == State.RUNNING && millis > 0; // and may well succeed
+            return !isRetrying && scheduler.millis() - shortageMillis >= millis ? shortage : null;
+        }
+    }
+
     private long leftMillis() {
         return dueMillis - scheduler.millis();
     }
@@ -112,6 +133,8 @@ final class TaskRun implements Scheduler.Step {
     private void succeeded() {
         int overcome = failuresInRow;
         failuresInRow = 0;
+        faultsInRow = 0;
+        shortage = null;
         enter(State.IDLE);
         if (overcome > 0) {
             try {
@@ -124,10 +147,14 @@ final class TaskRun implements Scheduler.Step {
 
     private long failed(Throwable cause) {
         failuresInRow++;
-        boolean last = policy.givesUpAfter(failuresInRow);
-        long delayMillis = last ? Event.TaskFailed.NO_RETRY : policy.delayMillis(failuresInRow);
+        boolean isShortage = OutOfMemory.caused(cause);
+        faultsInRow += isShortage ? 0 : 1;
+        boolean last = policy.givesUpAfter(faultsInRow);
+        // A long shortage gets no longer delays than a fault, so that the task resumes promptly.
+        int step = Math.max(1, Math.min(failuresInRow, policy.failuresMax() - 1));
+        long delayMillis = last ? Event.TaskFailed.NO_RETRY : policy.delayMillis(step);
         dueMillis = scheduler.millis() + delayMillis;
-        noteFailure(last ? State.ESCALATING : State.BACKING_OFF, cause);
+        noteFailure(last ? State.ESCALATING : State.BACKING_OFF, cause, isShortage);
         try {
             events.fire(new Event.TaskFailed(name, failuresInRow, delayMillis, cause));
         } catch (Throwable t) {
@@ -136,7 +163,11 @@ final class TaskRun implements Scheduler.Step {
         return last ? escalate() : delayMillis;
     }
 
-    private synchronized void noteFailure(State next, Throwable cause) {
+    private synchronized void noteFailure(State next, Throwable cause, boolean isShortage) {
+        if (shortage == null) {
+            shortageMillis = scheduler.millis();
+        }
+        shortage = isShortage ? cause : null;
         state = next;
         failures++;
         lastFailure = cause;

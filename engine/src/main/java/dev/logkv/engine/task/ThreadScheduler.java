@@ -1,6 +1,5 @@
 package dev.logkv.engine.task;
 
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +8,6 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadScheduler implements Scheduler {
 
+    /** How often a future is polled while there is no memory to block on it. */
+    private static final long POLL_NANOS = 20_000_000;
+
     private final String prefix;
     private final EngineThreads threads;
+    private final long patienceMillis;
     private final SystemLog log = new SystemLog(this);
 
     /**
@@ -35,16 +37,31 @@ public final class ThreadScheduler implements Scheduler {
         this(prefix, EngineThreads.shared());
     }
 
-    /** Creates a scheduler on the given pool. */
+    /** Creates a scheduler on the given pool, with the default stall timeout. */
     public ThreadScheduler(String prefix, EngineThreads threads) {
+        this(prefix, threads, RetryPolicy.DEFAULT.patienceMillis());
+    }
+
+    /**
+     * @param patienceMillis how long a {@link #call} waits for a thread if none can be started
+     */
+    public ThreadScheduler(String prefix, EngineThreads threads, long patienceMillis) {
         this.prefix = prefix;
         this.threads = threads;
+        this.patienceMillis = patienceMillis;
     }
 
     @Override
     public Worker start(String name, Step step) {
+        Worker worker = standBy(name, step);
+        worker.wake();
+        return worker;
+    }
+
+    @Override
+    public Worker standBy(String name, Step step) {
         ThreadWorker worker = new ThreadWorker(prefix + name, step, threads, log);
-        threads.start(worker);
+        threads.register(worker);
         return worker;
     }
 
@@ -52,15 +69,28 @@ public final class ThreadScheduler implements Scheduler {
     public Worker startConfined(String name, Step step) {
         ThreadWorker worker = new ThreadWorker(prefix + name, step, threads, log);
         threads.startConfined(worker);
+        worker.wake();
         return worker;
     }
 
     @Override
     public <T extends @Nullable Object> T call(String name, Callable<T> action) throws Exception {
-        Call<T> call = new Call<>(action);
-        Thread thread = engineThread(prefix + name, call);
-        thread.start();
-        joinUninterruptibly(thread);
+        if (Thread.currentThread() instanceof EngineThread) {
+            return action.call();
+        }
+        Call<T> call = new Call<>(action, threads);
+        Worker worker = start(name, call);
+        Error starvation = null;
+        try {
+            while (starvation == null && !await(call.ended, WATCH_MILLIS)) {
+                starvation = worker.starvation(patienceMillis - WATCH_MILLIS);
+            }
+        } finally {
+            worker.stop(); // the action has now ended, or will never run
+        }
+        if (starvation != null && !call.ended.isDone()) {
+            throw starvation;
+        }
         return call.outcome();
     }
 
@@ -68,7 +98,7 @@ public final class ThreadScheduler implements Scheduler {
     public Errand detach(String name, Runnable action) {
         Thread thread = engineThread(prefix + name, action);
         Errand errand = millis -> thread != Thread.currentThread() && endsWithin(thread, millis);
-        thread.start(); // last: if this method throws, no thread is left running
+        threads.start(thread); // last: if this method throws, no thread is left running
         return errand;
     }
 
@@ -78,7 +108,11 @@ public final class ThreadScheduler implements Scheduler {
         boolean ended;
         while (true) {
             try {
-                ended = thread.join(Duration.ofNanos(end - System.nanoTime()));
+                long left = end - System.nanoTime();
+                if (left > 0) {
+                    thread.join(left / 1_000_000, (int) (left % 1_000_000));
+                }
+                ended = !thread.isAlive();
                 break;
             } catch (InterruptedException e) {
                 interrupted = true;
@@ -92,72 +126,76 @@ public final class ThreadScheduler implements Scheduler {
 
     @Override
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
-        if (!future.isDone() && ForkJoinTask.inForkJoinPool()) {
-            PoolWait.isDoneWithin(future, Long.MAX_VALUE);
-        }
-        // join waits through interrupts, and restores the flag afterwards.
-        return future.isDone() ? future.join() : waitFor(future::join);
+        await(future, Long.MAX_VALUE);
+        return future.join();
     }
 
     @Override
     public boolean await(CompletableFuture<?> future, long millis) {
-        if (!future.isDone() && ForkJoinTask.inForkJoinPool()) {
-            return PoolWait.isDoneWithin(future, millis);
+        if (future.isDone()) {
+            return true;
         }
-        return future.isDone() || waitFor(() -> isDoneWithin(future, millis));
-    }
-
-    /**
-     * Runs a blocking wait, during which the pool may start a replacement for the calling thread.
-     */
-    private static <T extends @Nullable Object> T waitFor(Supplier<T> wait) {
-        EngineThreads shared = EngineThread.sharedByCaller();
-        if (shared == null) {
-            return wait.get();
-        }
-        shared.beginWait();
-        try {
-            return wait.get();
-        } finally {
-            shared.endWait();
-        }
-    }
-
-    private static boolean isDoneWithin(CompletableFuture<?> future, long millis) {
-        boolean interrupted = false;
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        while (!future.isDone()) {
-            try {
-                future.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            } catch (ExecutionException | CancellationException e) {
-                // The future is done; its outcome does not matter.
+        EngineThreads shared = beginWait();
+        boolean interrupted = false;
+        try {
+            for (long left = end - System.nanoTime();
+                    left > 0 && !future.isDone();
+                    left = end - System.nanoTime()) {
+                interrupted |= block(future, left);
             }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        } finally {
+            endWait(shared, interrupted);
         }
         return future.isDone();
     }
 
-    @Override
-    public void pause(long nanos) {
-        waitFor(
-                () -> {
-                    parkFor(nanos);
-                    return Boolean.TRUE;
-                });
+    /** Blocks until a future is done, or for a while. Returns and clears the interrupt flag. */
+    private static boolean block(CompletableFuture<?> future, long nanos) {
+        try {
+            if (ForkJoinTask.inForkJoinPool()) {
+                PoolWait.await(future, nanos);
+            } else {
+                future.get(nanos, TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            return true;
+        } catch (TimeoutException | ExecutionException | CancellationException e) {
+            // The caller checks the future, and its outcome does not matter.
+        } catch (OutOfMemoryError e) {
+            // Blocking allocates. If the caller left, the work would take effect after its failure.
+            LockSupport.parkNanos(Math.min(nanos, POLL_NANOS));
+        }
+        return Thread.interrupted();
     }
 
-    private static void parkFor(long nanos) {
-        boolean interrupted = false;
+    @Override
+    public void pause(long nanos) {
         long end = System.nanoTime() + nanos;
-        for (long left = nanos; left > 0; left = end - System.nanoTime()) {
-            LockSupport.parkNanos(left);
-            interrupted |= Thread.interrupted(); // a set flag would prevent parking
+        EngineThreads shared = beginWait();
+        boolean interrupted = false;
+        try {
+            for (long left = nanos; left > 0; left = end - System.nanoTime()) {
+                LockSupport.parkNanos(left);
+                interrupted |= Thread.interrupted(); // a set flag would prevent parking
+            }
+        } finally {
+            endWait(shared, interrupted);
+        }
+    }
+
+    /** Lets the calling thread's pool, if it has one, start a replacement. Returns that pool. */
+    private static @Nullable EngineThreads beginWait() {
+        EngineThreads shared = EngineThread.sharedByCaller();
+        if (shared != null) {
+            shared.beginWait();
+        }
+        return shared;
+    }
+
+    private static void endWait(@Nullable EngineThreads shared, boolean interrupted) {
+        if (shared != null) {
+            shared.endWait();
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -177,42 +215,32 @@ public final class ThreadScheduler implements Scheduler {
                 .unstarted(body);
     }
 
-    static void joinUninterruptibly(Thread thread) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                thread.join();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
+    /** An action and its outcome, which the caller reads once {@link #ended} is complete. */
+    private static final class Call<T extends @Nullable Object> implements Step {
 
-    /**
-     * An action and its outcome. Its thread writes the outcome, and the caller reads it after the
-     * join.
-     */
-    private static final class Call<T extends @Nullable Object> implements Runnable {
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         private final Callable<T> action;
+        private final EngineThreads threads;
         private @Nullable T result;
         private @Nullable Throwable thrown;
 
-        Call(Callable<T> action) {
+        Call(Callable<T> action, EngineThreads threads) {
             this.action = action;
+            this.threads = threads;
         }
 
         @Override
-        public void run() {
+        public long run() {
+            threads.beginWait(); // it may take long, and must not count against the tasks' threads
             try {
                 result = action.call();
             } catch (Throwable t) {
                 thrown = t;
             }
+            threads.endWait();
+            ended.complete(true);
+            return DONE;
         }
 
         @SuppressWarnings("NullAway") // without a failure the result is what the action returned

@@ -33,7 +33,7 @@ final class ThreadWorker implements Scheduler.Worker {
     private final Scheduler.Step step;
     private final EngineThreads threads;
     private final SystemLog log;
-    private final AtomicBoolean woken = new AtomicBoolean(true);
+    private final AtomicBoolean woken = new AtomicBoolean();
 
     /** The thread that runs this worker, or null. Written under the pool's lock. */
     volatile @Nullable EngineThread thread;
@@ -85,6 +85,11 @@ final class ThreadWorker implements Scheduler.Worker {
         threads.stop(this);
     }
 
+    @Override
+    public @Nullable Error starvation(long millis) {
+        return threads.isStarved() ? threads.starvation(this, millis) : null;
+    }
+
     boolean isWoken() {
         return woken.get();
     }
@@ -99,12 +104,19 @@ final class ThreadWorker implements Scheduler.Worker {
         return isTimed ? Math.max(1, dueNanos - nowNanos) : DELAY_NANOS_MAX;
     }
 
-    /** Runs turns until no work is pending. Called on the worker's thread. */
+    /**
+     * Runs turns until no work is pending, or one turn if threads are short. Called on the worker's
+     * thread.
+     */
     void work() {
         do {
             woken.getAndSet(false); // the read orders the turn after its wakers
             Thread.interrupted(); // ignore stray interrupts from outside the engine
             long delayMillis = turn();
+            if (delayMillis == Scheduler.DONE) {
+                threads.retire(this);
+                return;
+            }
             isTimed = delayMillis != Scheduler.UNTIL_WOKEN;
             if (isTimed && delayMillis > 0) {
                 long delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMillis);
@@ -113,15 +125,26 @@ final class ThreadWorker implements Scheduler.Worker {
             } else if (isTimed) {
                 woken.set(true);
             }
-        } while (woken.get() && !stopped);
+        } while (woken.get() && !stopped && !threads.isStarved());
     }
 
     private long turn() {
         try {
             return step.run();
         } catch (Throwable t) {
-            log.log(Level.WARNING, () -> "background worker " + name + " threw an exception", t);
+            report(t);
             return Scheduler.AFTER_THROW_MILLIS;
+        }
+    }
+
+    private void report(Throwable thrown) {
+        try {
+            log.log(
+                    Level.WARNING,
+                    () -> "background worker " + name + " threw an exception",
+                    thrown);
+        } catch (Throwable t) {
+            // No memory is left to log with. The thread must live, or the worker never runs again.
         }
     }
 }

@@ -66,6 +66,7 @@ public record CompactionContext(
      */
     void show() {
         tables.show(state, reclaimer);
+        throttle.catchUp();
     }
 
     /**

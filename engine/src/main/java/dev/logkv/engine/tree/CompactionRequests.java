@@ -2,11 +2,10 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.task.Queues;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
-import dev.logkv.engine.write.Faults;
-import java.util.ArrayDeque;
-import java.util.List;
+import dev.logkv.engine.write.Answer;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ final class CompactionRequests {
         /** The keys to compact, or null for a full compaction. */
         final @Nullable KeySpan span;
 
-        private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        private final Answer<Boolean> answer = new Answer<>();
 
         /** Completes at the next progress or at the end; the caller then replaces it. */
         private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
@@ -56,11 +55,15 @@ final class CompactionRequests {
             }
         }
 
+        private boolean isDone() {
+            return answer.done().isDone();
+        }
+
         private void end(@Nullable Throwable failure) {
             if (failure == null) {
-                done.complete(null);
+                answer.complete(true);
             } else {
-                done.completeExceptionally(failure);
+                answer.fail(failure);
             }
             news.complete(true);
         }
@@ -70,7 +73,7 @@ final class CompactionRequests {
     private final Signal task;
 
     // Guarded by this.
-    private final Queue<Request> queue = new ArrayDeque<>();
+    private final Queue<Request> queue = Queues.failureAtomic();
     private long count;
     private @Nullable Throwable abandoned;
 
@@ -91,22 +94,24 @@ final class CompactionRequests {
         Request request = add(span);
         try {
             task.send();
-            while (!listener.equals(ProgressListener.NONE) && !request.done.isDone()) {
+            while (!listener.equals(ProgressListener.NONE) && !request.isDone()) {
                 request.news = new CompletableFuture<>();
                 long doneBytes = request.doneBytes; // first, since the total is set before it
                 listener.progress(doneBytes, request.totalBytes);
-                if (!request.done.isDone()) {
+                if (!request.isDone()) {
+                    task.check();
                     scheduler.await(request.news, REPORT_MILLIS);
                 }
             }
+            task.await(request.answer.done());
         } catch (RuntimeException | Error cancellation) {
-            if (!request.done.isDone()) {
+            if (!request.isDone()) {
                 request.isCancelled = true;
                 task.send();
                 throw cancellation;
             }
         }
-        Faults.await(scheduler, request.done);
+        request.answer.get();
         try {
             listener.progress(request.totalBytes, request.totalBytes);
         } catch (RuntimeException _) {
@@ -138,12 +143,10 @@ final class CompactionRequests {
     }
 
     /** Fails all current requests; later ones are not affected. */
-    void fail(Throwable reason) {
-        List<Request> all;
-        synchronized (this) {
-            all = List.copyOf(queue);
+    synchronized void fail(Throwable reason) {
+        while (!queue.isEmpty()) {
+            queue.remove().end(reason);
         }
-        all.forEach(request -> finish(request, reason));
     }
 
     /** Fails all current and future requests. */

@@ -20,12 +20,10 @@ import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.ActiveSegment;
-import dev.logkv.engine.write.Faults;
+import dev.logkv.engine.write.Answer;
 import dev.logkv.engine.write.WritePath;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The background flush task of a store. It writes sealed (immutable) memtables, oldest first, each
@@ -76,9 +74,9 @@ public final class FlushTask implements Task {
 
     /** Blocks until all segments before the given one are flushed. They must be sealed. */
     public void flushBefore(long segment) {
-        CompletableFuture<@Nullable Void> reached = waiters.await(segment);
+        Answer<Boolean> reached = waiters.add(segment);
         signal.send();
-        Faults.await(context.scheduler(), reached);
+        reached.await(signal);
     }
 
     /** Calls {@link #flushAtClose} if that frees an oversized segment. */
@@ -204,7 +202,7 @@ public final class FlushTask implements Task {
 
     private void tell() {
         long begin = context.tables().version().log().number();
-        waiters.reached(number -> number <= begin);
+        waiters.reached(begin);
         compaction.send();
     }
 

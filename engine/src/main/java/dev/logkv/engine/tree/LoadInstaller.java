@@ -11,6 +11,7 @@ import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.VersionChange;
 import dev.logkv.engine.write.ActiveSegment;
+import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,11 +76,11 @@ public final class LoadInstaller {
             return false;
         }
         flush.flush();
-        context.throttle().beginLoadStall();
         try {
+            context.throttle().beginLoadStall(); // counts the stall even if it throws
             while (!isOvertaken(load)) {
                 flush.flush();
-                if (active.install(load.sequence(), next -> install(load, next, before))) {
+                if (active.install(load.sequence(), new Installation(load, before))) {
                     return true;
                 }
             }
@@ -93,40 +94,57 @@ public final class LoadInstaller {
         return context.state().visibleSequence() >= load.sequence();
     }
 
-    private void install(Loaded load, LogAnchor next, Runnable before) throws IOException {
-        before.run();
-        long last = next.number() - 1;
-        boolean isKept = keepForReaders(last, load);
-        try {
-            context.tables().install(outcome(load, next), context.state(), context.reclaimer());
-        } catch (Throwable t) {
-            withdraw(next, t);
-            throw t;
-        }
-        if (isKept) {
-            notifyReaders(last);
-        }
-    }
+    private final class Installation implements ActiveSegment.Installation {
 
-    /**
-     * Revokes the edit of a failed installation. The log continues in its current segment, so the
-     * edit, which moves the start of the log past that segment, must not reappear after a crash. If
-     * that cannot be guaranteed, the store becomes read-only.
-     */
-    private void withdraw(LogAnchor next, Throwable failure) {
-        try {
-            if (context.tables().version().log().equals(next)) {
-                throw new IllegalStateException(
-                        "the load is durable, but could not be made visible to readers");
+        private final Loaded load;
+        private final Runnable before;
+
+        /** Whether its files are retained for consumers of the log, who have yet to be told. */
+        private boolean isKept;
+
+        Installation(Loaded load, Runnable before) {
+            this.load = load;
+            this.before = before;
+        }
+
+        @Override
+        public void install(LogAnchor next) throws IOException {
+            before.run();
+            isKept = keepForReaders(next.number() - 1, load);
+            context.tables().install(outcome(load, next), context.state(), context.reclaimer());
+            complete(next);
+        }
+
+        private void complete(LogAnchor next) {
+            if (isKept) {
+                notifyReaders(next.number() - 1);
+                isKept = false;
             }
-            context.tables().withdraw();
-            loaded.delete(next.number() - 1);
-        } catch (Throwable t) {
-            failure.addSuppressed(t);
-            context.health()
-                    .poison(
-                            "a bulk load failed and could not be rolled back: reopen the store",
-                            failure);
+        }
+
+        @Override
+        public boolean settle(LogAnchor next) {
+            try {
+                return context.scheduler().call("load", () -> completeOrRevoke(next));
+            } catch (Exception e) {
+                throw Faults.rethrow(e);
+            }
+        }
+
+        /**
+         * If the load has failed, the log continues in its current segment. So the edit, which
+         * moves the start of the log past that segment, must not reappear after a crash.
+         */
+        private boolean completeOrRevoke(LogAnchor next) throws IOException {
+            boolean isDurable = context.tables().version().log().equals(next);
+            if (isDurable) {
+                context.show();
+                complete(next);
+            } else {
+                context.tables().withdraw();
+                loaded.delete(next.number() - 1);
+            }
+            return isDurable;
         }
     }
 

@@ -1,57 +1,54 @@
 package dev.logkv.engine.tree;
 
+import dev.logkv.engine.write.Answer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Futures of callers that wait for a background task to reach a segment number. Thread-safe. */
+/**
+ * The callers that wait for a background task to reach a segment number. Answering them does not
+ * allocate. Thread-safe.
+ */
 final class Waiters {
 
-    private record Waiter(long number, CompletableFuture<@Nullable Void> future) {}
+    private record Waiter(long number, Answer<Boolean> answer) {}
 
     // Guarded by this.
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable Throwable abandoned;
 
-    /** Returns a future that completes when the number is reached, or fails. */
-    synchronized CompletableFuture<@Nullable Void> await(long number) {
-        CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
+    /** Returns an answer that completes when the number is reached, or fails. */
+    synchronized Answer<Boolean> add(long number) {
+        Answer<Boolean> answer = new Answer<>();
         if (abandoned == null) {
-            waiters.add(new Waiter(number, future));
+            waiters.add(new Waiter(number, answer));
         } else {
-            future.completeExceptionally(abandoned);
+            answer.fail(abandoned);
         }
-        return future;
+        return answer;
     }
 
-    /** Completes the futures whose number has been reached. */
-    void reached(LongPredicate isReached) {
-        take(isReached).forEach(waiter -> waiter.future().complete(null));
+    /** Answers the callers that wait for this number or a lower one. */
+    synchronized void reached(long number) {
+        for (int i = waiters.size() - 1; i >= 0; i--) {
+            Waiter waiter = waiters.get(i);
+            if (waiter.number() <= number) {
+                waiter.answer().complete(true);
+                waiters.remove(i);
+            }
+        }
     }
 
     /** Fails all current waiters; later ones are not affected. */
-    void fail(Throwable reason) {
-        take(_ -> true).forEach(waiter -> waiter.future().completeExceptionally(reason));
+    synchronized void fail(Throwable reason) {
+        while (!waiters.isEmpty()) {
+            waiters.removeLast().answer().fail(reason);
+        }
     }
 
     /** Fails all current and future waiters. */
-    void abandon(Throwable reason) {
-        synchronized (this) {
-            abandoned = reason;
-        }
+    synchronized void abandon(Throwable reason) {
+        abandoned = reason;
         fail(reason);
-    }
-
-    private synchronized List<Waiter> take(LongPredicate taken) {
-        List<Waiter> left = new ArrayList<>();
-        List<Waiter> found = new ArrayList<>();
-        for (Waiter waiter : waiters) {
-            (taken.test(waiter.number()) ? found : left).add(waiter);
-        }
-        waiters.clear();
-        waiters.addAll(left);
-        return found;
     }
 }

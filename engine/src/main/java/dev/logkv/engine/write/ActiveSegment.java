@@ -2,6 +2,7 @@ package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.Segment;
@@ -347,16 +348,22 @@ public final class ActiveSegment {
     }
 
     /** Adds the tables of a bulk load to the store. */
-    @FunctionalInterface
     public interface Installation {
 
         /**
          * Installs the tables in one version edit.
          *
          * @param next the start of the log after the load
-         * @throws IOException if the installation failed; nothing has changed
          */
         void install(LogAnchor next) throws IOException;
+
+        /**
+         * Completes a failed installation if its edit is durable, and otherwise revokes it.
+         * Idempotent.
+         *
+         * @return whether the tables are installed
+         */
+        boolean settle(LogAnchor next);
     }
 
     /**
@@ -380,18 +387,36 @@ public final class ActiveSegment {
             appender.fsync(); // log readers must get past the end of this segment
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
             LogAnchor anchor = log.nextAfterLoad(sequence + 1);
-            Memtable empty = newMemtable(next, anchor);
-            load.install(anchor);
-            try {
-                begin(next, empty, anchor, clock.millis());
-            } catch (Throwable t) {
-                throw appender.poison(
-                        "the log could not roll to a new segment after a bulk load", t);
-            }
-            state.publish(sequence);
+            installAndRoll(load, new Roll(next, anchor, clock.millis()));
             return true;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void installAndRoll(Installation load, Roll roll) throws IOException {
+        memtable.beginChange(
+                () -> {
+                    if (load.settle(roll.anchor)) {
+                        roll.run();
+                    }
+                });
+        try {
+            load.install(roll.anchor);
+            roll.run();
+            state.publish(log.nextSequence() - 1);
+            memtable.endChange();
+        } catch (Throwable t) {
+            memtable.interrupted();
+            Cleanup.after(t, memtable::resolveDoubt);
+            if (memtable.isInDoubt() && health.isReadOnly()) {
+                throw new LogKVException.Io(
+                        "a bulk load failed, and may or may not have been stored; the store is read-only from now on",
+                        t);
+            }
+            if (memtable.isInDoubt() || memtable.get() != roll.empty) {
+                throw t;
+            }
         }
     }
 
@@ -432,42 +457,56 @@ public final class ActiveSegment {
     }
 
     private void rollTo(SegmentSupply.Ready next, long now) {
-        LogAnchor anchor = log.next();
-        begin(next, newMemtable(next, anchor), anchor, now);
+        memtable.change(new Roll(next, log.next(), now));
     }
 
-    private Memtable newMemtable(SegmentSupply.Ready next, LogAnchor anchor) {
-        return new Memtable(
-                next.memory(), next.segment().bytes(), anchor.firstSequence(), hashSeed, longFrom);
-    }
+    /**
+     * Continues the log, the view and this object in the next segment. It can be repeated after a
+     * failure, and must be: the segment's header, which may be written, fixes the end of this one.
+     */
+    private final class Roll implements Runnable {
 
-    private void begin(SegmentSupply.Ready next, Memtable empty, LogAnchor anchor, long now) {
-        long unpaced = paceAt - log.active().usedBytes();
-        long unready = aheadAt - log.active().usedBytes();
-        memtable.beginChange();
-        Segment started;
-        try {
-            started = appender.roll(next.segment(), anchor, now);
-        } catch (LogKVException.OutOfSpace e) {
-            memtable.endChange();
-            throw e;
+        private final SegmentSupply.Ready next;
+        private final LogAnchor anchor;
+        private final long now;
+        private final Memtable empty;
+        private final long unpaced = paceAt - log.active().usedBytes();
+        private final long unready = aheadAt - log.active().usedBytes();
+
+        Roll(SegmentSupply.Ready next, LogAnchor anchor, long now) {
+            this.next = next;
+            this.anchor = anchor;
+            this.now = now;
+            this.empty =
+                    new Memtable(
+                            next.memory(),
+                            next.segment().bytes(),
+                            anchor.firstSequence(),
+                            hashSeed,
+                            longFrom);
         }
-        supply.used();
-        try {
-            state.update(view -> view.withActive(started, empty));
-        } catch (Throwable t) {
-            empty.close();
-            throw appender.poison("the new log segment could not be published to readers", t);
+
+        @Override
+        public void run() {
+            if (log.active().header().number() != anchor.number()) {
+                appender.roll(next.segment(), anchor, now);
+            }
+            Segment started = log.active();
+            if (state.view().active() != empty) {
+                state.update(view -> view.withActive(started, empty));
+            }
+            if (memtable.get() != empty) {
+                supply.used();
+                memtable.set(empty);
+            }
+            isMemtableFull = false;
+            prepareAt = prepareAt(started);
+            paceAt = started.usedBytes() + Math.max(0, unpaced);
+            aheadAt = started.usedBytes() + Math.max(0, unready);
+            checkAt = 0;
+            throttle.update();
+            flush.send();
         }
-        memtable.set(empty);
-        isMemtableFull = false;
-        prepareAt = prepareAt(started);
-        paceAt = started.usedBytes() + Math.max(0, unpaced);
-        aheadAt = started.usedBytes() + Math.max(0, unready);
-        checkAt = 0;
-        memtable.endChange();
-        throttle.update();
-        flush.send();
     }
 
     /**

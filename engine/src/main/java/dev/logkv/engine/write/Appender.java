@@ -10,6 +10,7 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +37,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A failed fsync always poisons the log, even if the cause is a full disk. The kernel reports a
  * writeback error once and then marks the pages clean, and they may contain buffered writes that
  * were acknowledged and read. Writes that were acknowledged as durable were fsynced earlier and are
- * safe. Any other failure, and any write that cannot be rolled back, also poisons the log.
+ * safe. Any other failure, and any write that cannot be rolled back, also poisons the log. The
+ * exception is a {@linkplain OutOfMemory shortage}, which is rethrown: the caller leaves the log
+ * {@linkplain ActiveMemtable in doubt}.
  *
  * <p>Callers hold the write lock, except for {@link #fsync} and {@link #fsyncSealed}.
  */
@@ -108,13 +111,38 @@ public final class Appender {
         }
     }
 
-    /** Writes and fsyncs the staged group, or rolls it back. Throws like {@link #stage}. */
-    void fsyncStaged() {
+    /**
+     * Writes the staged records without an fsync, so that they can be read. They are not rolled
+     * back any more. Throws like {@link #stage}.
+     */
+    void writeStaged() {
         try {
             log.writeStaged();
         } catch (Throwable t) {
             throw rollBackOrPoison("a write could not be synced to disk", t);
         }
+        startGroup();
+    }
+
+    /** Makes what is left of an interrupted group durable, or rolls it back on a full disk. */
+    void completeGroup() {
+        try {
+            scheduler.call(
+                    "write",
+                    () -> {
+                        fsyncStaged();
+                        return true;
+                    });
+        } catch (LogKVException.OutOfSpace rolledBack) {
+            // Its writers were told that the outcome is unknown.
+        } catch (Exception e) {
+            throw Faults.rethrow(e);
+        }
+    }
+
+    /** Writes and fsyncs the staged group, or rolls it back. Throws like {@link #stage}. */
+    void fsyncStaged() {
+        writeStaged();
         long bytes = log.unsyncedBytes();
         Recorded event = measures.sync("write");
         try {
@@ -164,7 +192,14 @@ public final class Appender {
         }
     }
 
+    private static void rethrowShortage(Throwable cause) {
+        if (OutOfMemory.caused(cause)) {
+            throw Faults.rethrow(cause);
+        }
+    }
+
     private LogKVException rollBackAlone(Throwable cause) {
+        rethrowShortage(cause);
         String reason = "a write could not be synced to disk";
         try {
             return scheduler.call("write", () -> rollBackOrPoison(reason, cause));
@@ -239,6 +274,7 @@ public final class Appender {
     }
 
     LogKVException.Io poison(String reason, Throwable cause) {
+        rethrowShortage(cause);
         health.poison(reason, cause);
         return new LogKVException.Io(reason + "; the store is read-only from now on", cause);
     }

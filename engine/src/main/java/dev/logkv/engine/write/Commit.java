@@ -3,10 +3,12 @@ package dev.logkv.engine.write;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.read.ConflictChecker;
+import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.ReadState;
 import java.time.InstantSource;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commit of an optimistic transaction: a batch that is rejected if another write has changed
@@ -29,6 +31,10 @@ public final class Commit implements Mutation {
 
     /** The sequence number up to which the read set is known to be unchanged. */
     private long checkedTo;
+
+    private boolean isRetried;
+    private @Nullable Invitation accepted;
+    private @Nullable Invitation received;
 
     /**
      * Creates the commit of one transaction.
@@ -68,19 +74,19 @@ public final class Commit implements Mutation {
     }
 
     @Override
-    public void check() {
-        batch.check();
-        checkUpTo(state.visibleSequence());
+    public void check(long sequence) {
+        batch.check(sequence);
+        checkUpTo(sequence == ReadPath.LATEST ? state.visibleSequence() : sequence);
         if (reads.expiryMillis() <= clock.millis()) {
             throw expired();
         }
     }
 
-    private void checkUpTo(long visible) {
-        if (changes.any(reads, checkedTo, visible)) {
+    private void checkUpTo(long sequence) {
+        if (changes.any(reads, checkedTo, sequence)) {
             throw conflict();
         }
-        checkedTo = visible;
+        checkedTo = Math.max(checkedTo, sequence);
     }
 
     /** Returns the exception for a transaction that read a value which has since expired. */
@@ -89,14 +95,38 @@ public final class Commit implements Mutation {
                 "a value that this transaction read has expired: run the transaction again", true);
     }
 
-    static LogKVException.Conflict conflict() {
+    private static LogKVException.Conflict conflict() {
         return new LogKVException.Conflict(
                 "another write has changed data that this transaction read: run the transaction again");
     }
 
-    /** Returns whether a write in the staged group definitely changes the read set. */
-    boolean isOvertakenBy(StagedGroup staged) {
-        return !reads.isEmpty() && staged.keys().change(reads);
+    /**
+     * Describes the attempt that this commit ends.
+     *
+     * @param accepted the invitation under which it ran, or null
+     * @param isRetried whether it was quick, and is followed by another at once if it conflicts
+     */
+    public void setAttempt(@Nullable Invitation accepted, boolean isRetried) {
+        this.accepted = accepted;
+        this.isRetried = isRetried;
+    }
+
+    boolean isRetried() {
+        return isRetried;
+    }
+
+    @Nullable Invitation accepted() {
+        return accepted;
+    }
+
+    /** Invites the next attempt. Call it before this commit fails. */
+    void invite(Invitation invitation) {
+        received = invitation;
+    }
+
+    /** Returns the invitation for the next attempt, or null. Valid after a conflict. */
+    public @Nullable Invitation received() {
+        return received;
     }
 
     /** {@inheritDoc} For a staged batch, only its buckets are known, not its keys. */

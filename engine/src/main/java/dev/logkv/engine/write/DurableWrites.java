@@ -2,11 +2,14 @@ package dev.logkv.engine.write;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.log.Log;
-import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.task.Queues;
+import dev.logkv.engine.task.Scheduler;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Queue;
 
 /**
  * Commits synced writes: each is durable before it becomes visible or is acknowledged.
@@ -15,6 +18,12 @@ import java.util.List;
  * acquisition of the write lock. An uncontended writer commits on its own thread instead ({@link
  * #writeAlone}), because on a fast disk the handoff to another thread and back is a large part of
  * the latency.
+ *
+ * <p>An update or a transaction may depend on an earlier write of its group. The group so far is
+ * then written and indexed, but neither fsynced nor published, and the update reads at its
+ * unpublished sequence number. From then on, every write is answered only after the fsync, even if
+ * it changes nothing or is rejected, since its result may rest on data that the fsync loses.
+ * Transactions that conflict get an {@link Invitation} to run again.
  */
 public final class DurableWrites {
 
@@ -23,6 +32,14 @@ public final class DurableWrites {
 
     /** Result of {@link #writeAlone} if one synchronous write cannot do it. Nothing was written. */
     static final long NOT_POSSIBLE = -2;
+
+    /**
+     * A scan steps over the deletions of its group one by one, so a chain of updates is limited.
+     */
+    private static final int DEPENDENTS_MAX = 256;
+
+    /** How long a group stays open for transactions that run again. */
+    private static final long INVITING_MILLIS = 10;
 
     private final WriteLock lock;
     private final Log log;
@@ -33,6 +50,17 @@ public final class DurableWrites {
     private final Health health;
     private final Throttle throttle;
     private final InstantSource clock;
+    private final Scheduler scheduler;
+    private final Runnable completeGroup;
+
+    // Guarded by the write lock.
+    private final StagedGroup staged = new StagedGroup();
+
+    /** The transactions of this group that have conflicted, and can be invited. */
+    private final Queue<PendingWrite> losers = Queues.failureAtomic();
+
+    /** How many times the staged writes were made readable since the last fsync. */
+    private int dependents;
 
     public DurableWrites(
             WriteLock lock,
@@ -43,7 +71,8 @@ public final class DurableWrites {
             ReadState state,
             Health health,
             Throttle throttle,
-            InstantSource clock) {
+            InstantSource clock,
+            Scheduler scheduler) {
         this.lock = lock;
         this.log = log;
         this.appender = appender;
@@ -53,6 +82,8 @@ public final class DurableWrites {
         this.health = health;
         this.throttle = throttle;
         this.clock = clock;
+        this.scheduler = scheduler;
+        this.completeGroup = appender::completeGroup;
     }
 
     /**
@@ -84,7 +115,7 @@ public final class DurableWrites {
             return NOT_POSSIBLE;
         }
         memtable.checkWritable();
-        mutation.check();
+        mutation.check(ReadPath.LATEST);
         if (mutation.operations() == 0) {
             return NOT_POSSIBLE;
         }
@@ -93,15 +124,17 @@ public final class DurableWrites {
         if (!active.hasRoom(now) || !log.takesSynced()) {
             return NOT_POSSIBLE;
         }
-        memtable.beginChange();
-        long from;
+        memtable.beginChange(completeGroup);
         try {
-            from = appender.appendAlone(mutation.operations(), now);
+            long from = appender.appendAlone(mutation.operations(), now);
+            memtable.index(from, log.active().usedBytes());
         } catch (LogKVException.OutOfSpace e) {
             memtable.endChange();
             throw e;
+        } catch (Throwable t) {
+            memtable.interrupted();
+            throw t;
         }
-        memtable.index(from, log.active().usedBytes());
         long last = log.nextSequence() - 1;
         state.publish(last);
         memtable.endChange();
@@ -125,15 +158,17 @@ public final class DurableWrites {
         double filled;
         lock.lock();
         try {
-            StagedGroup staged = new StagedGroup();
-            for (PendingWrite write : group) {
-                try {
-                    stage(write, staged);
-                } catch (Throwable t) {
-                    write.fail(t);
+            try {
+                for (int i = 0; i < group.size(); i++) {
+                    add(group.get(i));
+                }
+                inviteLosers();
+            } finally {
+                finish();
+                for (PendingWrite loser; (loser = losers.poll()) != null; ) {
+                    loser.acknowledge(); // only now, or its next attempt would read the same state
                 }
             }
-            finish(staged);
             if (group.size() == 1 && !health.isReadOnly()) {
                 appender.prepareAlone();
             }
@@ -147,83 +182,139 @@ public final class DurableWrites {
         }
     }
 
-    private void stage(PendingWrite write, StagedGroup staged) {
+    /** Stages a write, or rejects it. Never throws. */
+    private void add(PendingWrite write) {
+        try {
+            staged.makeRoom();
+            if (check(write)) {
+                stage(write);
+            }
+        } catch (Throwable t) {
+            write.fail(t);
+        }
+    }
+
+    /** Runs a write's checks, and returns whether it has anything to append. */
+    private boolean check(PendingWrite write) {
         Mutation mutation = write.mutation();
+        if (!staged.isEmpty() && mutation.dependsOn(staged)) {
+            makeReadable();
+        }
         if (staged.isEmpty()) {
-            memtable.checkWritable();
-        } else if (mutation instanceof Commit commit && commit.isOvertakenBy(staged)) {
-            staged.addOvertaken(write);
-            return;
-        } else if (mutation.dependsOn(staged)) {
-            finish(staged); // otherwise it would read stale data
             memtable.checkWritable();
         } else {
             health.checkWritable();
         }
-        mutation.check();
-        if (mutation.operations() == 0) {
-            write.acknowledge();
-            return;
+        try {
+            mutation.check(staged.hasReadable() ? memtable.indexedSequence() : ReadPath.LATEST);
+            if (mutation.operations() > 0) {
+                return true;
+            }
+        } catch (RuntimeException rejection) {
+            write.reject(rejection);
+            if (rejection instanceof LogKVException.Conflict conflict
+                    && !conflict.isExpiry()
+                    && mutation instanceof Commit commit
+                    && commit.isRetried()) {
+                losers.add(write);
+                return false;
+            }
         }
+        if (staged.hasReadable()) {
+            staged.add(write);
+        } else {
+            write.acknowledge();
+        }
+        return false;
+    }
+
+    private void stage(PendingWrite write) {
+        Mutation mutation = write.mutation();
         mutation.start(log);
         long now = clock.millis();
         if (!active.hasRoom(now)) {
-            finish(staged);
+            finish();
             memtable.checkWritable();
             active.rollFor(mutation.spaceKind(), now);
         }
         if (staged.isEmpty()) {
             appender.startGroup();
+            memtable.beginChange(completeGroup);
         }
-        staged.makeRoom();
-        memtable.beginChange();
         try {
             long from = appender.stage(mutation.operations(), now);
             write.appended(from, log.active().usedBytes(), log.nextSequence() - 1);
-        } catch (LogKVException.OutOfSpace e) {
-            failRolledBack(staged, e);
-            throw e;
+        } catch (Throwable t) {
+            abort(t);
+            throw t;
         }
         staged.add(write);
     }
 
-    /** Fails all writes of a group that was rolled back. */
-    private void failRolledBack(StagedGroup staged, LogKVException.OutOfSpace reason) {
-        memtable.endChange();
-        for (PendingWrite write : staged.writes()) {
-            write.appended(0, 0, 0);
-            write.fail(reason);
+    /** Lets the transactions that have conflicted run again, one after another. */
+    private void inviteLosers() {
+        long end = scheduler.millis() + INVITING_MILLIS;
+        while (!losers.isEmpty() && scheduler.millis() < end && health.takesWrites()) {
+            makeReadable();
+            Invitation invitation =
+                    new Invitation(
+                            staged.isEmpty()
+                                    ? state.visibleSequence()
+                                    : memtable.indexedSequence());
+            PendingWrite loser = losers.remove();
+            ((Commit) loser.mutation()).invite(invitation);
+            loser.acknowledge();
+            PendingWrite again = invitation.await(scheduler);
+            if (again != null) {
+                add(again);
+            }
         }
-        staged.end();
     }
 
-    /** Makes the staged writes durable, and only then visible. */
-    private void finish(StagedGroup staged) {
-        if (staged.isEmpty()) {
-            return;
-        }
-        try {
-            checkNotReadOnly();
-            appender.fsyncStaged();
-            for (PendingWrite write : staged.writes()) {
-                if (!isIndexed(write.lastSequence())) {
-                    memtable.index(write.from(), write.to());
-                }
+    /** Writes and indexes the staged writes, or ends the group if it is long. Never throws. */
+    private void makeReadable() {
+        if (++dependents > DEPENDENTS_MAX) {
+            finish();
+        } else if (!staged.isEmpty()) {
+            try {
+                appender.writeStaged();
+                staged.index(memtable);
+            } catch (Throwable t) {
+                abort(t);
             }
-            state.publish(log.nextSequence() - 1);
-            memtable.endChange();
-        } catch (LogKVException.OutOfSpace e) {
-            failRolledBack(staged, e);
-            return;
-        } catch (Throwable t) {
-            staged.writes().forEach(write -> write.fail(t));
-            staged.end();
-            return;
         }
-        // Count first, so that an acknowledged writer sees its write in the metrics.
-        appender.addSyncedWrites(staged.writes().size());
-        staged.writes().forEach(PendingWrite::acknowledge);
-        staged.end();
+    }
+
+    /** Makes the staged writes durable, and only then visible. Never throws. */
+    private void finish() {
+        dependents = 0;
+        while (!staged.isEmpty()) { // a full disk leaves the readable writes for a second pass
+            try {
+                checkNotReadOnly();
+                appender.fsyncStaged();
+                staged.index(memtable);
+                state.publish(log.nextSequence() - 1);
+                memtable.endChange();
+                // Count first, so that an acknowledged writer sees its write in the metrics.
+                appender.addSyncedWrites(staged.appended());
+                staged.acknowledge();
+            } catch (Throwable t) {
+                abort(t);
+            }
+        }
+    }
+
+    /** Fails the writes that a full disk has rolled back, or all of them after another failure. */
+    private void abort(Throwable failure) {
+        if (failure instanceof LogKVException.OutOfSpace) {
+            staged.failUnreadable(failure);
+            if (staged.isEmpty()) {
+                memtable.endChange();
+            }
+        } else {
+            memtable.interrupted(); // first: a writer may read as soon as it has failed
+            staged.fail(failure);
+        }
     }
 
     /**
@@ -239,11 +330,5 @@ public final class DurableWrites {
                     "the store became read-only during this write, which may or may not have been stored",
                     e);
         }
-    }
-
-    /** A rebuilt memtable already indexes the whole segment, including the rest of the group. */
-    private boolean isIndexed(long sequence) {
-        Memtable current = memtable.get();
-        return sequence < current.firstSequence() + current.entries();
     }
 }

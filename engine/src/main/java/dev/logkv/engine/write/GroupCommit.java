@@ -9,7 +9,6 @@ import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +53,11 @@ public final class GroupCommit implements Task {
     private final BooleanSupplier isLogHeld;
 
     // Guarded by this.
-    private List<PendingWrite> writes = new ArrayList<>();
-    private List<CompletableFuture<@Nullable Void>> barriers = new ArrayList<>();
+    private Requests queued = new Requests();
+
+    /** The requests of the task's current run, which reads them without the lock. */
+    private Requests taken = new Requests();
+
     private boolean closed;
     private int togetherLeft;
 
@@ -69,12 +71,6 @@ public final class GroupCommit implements Task {
 
     /** Whether the task sleeps until the next write, because there is nothing to fsync. */
     private boolean isAsleep;
-
-    /**
-     * The requests being processed, until all are completed. Volatile, because another thread fails
-     * them after the task has stopped.
-     */
-    private volatile @Nullable Waiting unanswered;
 
     /**
      * Creates the task.
@@ -150,6 +146,13 @@ public final class GroupCommit implements Task {
     }
 
     private long submitAndAwait(Mutation mutation) {
+        if (mutation instanceof Commit commit
+                && commit.accepted() instanceof Invitation invitation) {
+            PendingWrite write = new PendingWrite(mutation);
+            if (invitation.accept(write)) {
+                return await(write);
+            }
+        }
         if (mayBeAlone()) {
             long last = durableWrites.writeAlone(mutation);
             if (last >= 0) {
@@ -161,7 +164,28 @@ public final class GroupCommit implements Task {
             }
         }
         durableWrites.enter(mutation);
-        return Faults.await(scheduler, submit(mutation).acknowledged());
+        return await(submit(mutation));
+    }
+
+    /** Waits for a write. It gives up only on one that is still queued, and so never written. */
+    private long await(PendingWrite write) {
+        try {
+            signal.await(write.answer().done());
+        } catch (Throwable shortage) {
+            while (!write.answer().done().isDone()) {
+                if (withdraw(write)) {
+                    measures.writeRefused();
+                    throw shortage;
+                }
+                scheduler.await(write.answer().done(), Scheduler.WATCH_MILLIS);
+            }
+        }
+        write.answer().get();
+        return write.lastSequence();
+    }
+
+    private synchronized boolean withdraw(PendingWrite write) {
+        return queued.writes.remove(write);
     }
 
     /**
@@ -175,7 +199,9 @@ public final class GroupCommit implements Task {
             togetherLeft--;
             return false;
         }
-        return writes.isEmpty() && barriers.isEmpty() && !Thread.currentThread().isVirtual();
+        return queued.writes.isEmpty()
+                && queued.barriers.isEmpty()
+                && !Thread.currentThread().isVirtual();
     }
 
     /** Suspends the fast path, which under contention makes the other writers' groups smaller. */
@@ -196,7 +222,7 @@ public final class GroupCommit implements Task {
         synchronized (this) {
             health.checkWritable();
             checkNotClosed();
-            writes.add(write);
+            queued.writes.add(write);
             signal.send();
         }
         return write;
@@ -205,14 +231,14 @@ public final class GroupCommit implements Task {
     /** Blocks until everything appended before this call is durable. */
     public void sync() {
         StackHeadroom.check();
-        CompletableFuture<@Nullable Void> barrier = new CompletableFuture<>();
+        Answer<Boolean> barrier = new Answer<>();
         synchronized (this) {
             health.checkWritable();
             checkNotClosed();
-            barriers.add(barrier);
+            queued.barriers.add(barrier);
             signal.send();
         }
-        Faults.await(scheduler, barrier);
+        barrier.await(signal);
     }
 
     private void checkNotClosed() {
@@ -223,13 +249,7 @@ public final class GroupCommit implements Task {
 
     @Override
     public long run() {
-        if (unanswered != null) {
-            writePath.settleDoubt();
-            failUnanswered(
-                    new LogKVException.Io(
-                            "memory ran out during this write, which may or may not have been stored",
-                            null));
-        }
+
         if (isAsleep) {
             isAsleep = false;
             lastSyncMillis = scheduler.millis(); // the new write gets a full interval
@@ -239,38 +259,48 @@ public final class GroupCommit implements Task {
             lastSyncMillis = Math.max(lastSyncMillis, alone);
             witnessDueMillis = alone + WITNESS_DELAY_MILLIS;
         }
-        Waiting waiting = takeWaiting();
-        unanswered = waiting;
+        Requests requests = take();
         try {
-            if (!waiting.writes().isEmpty()) {
-                commit(waiting.writes());
+            if (!requests.writes.isEmpty()) {
+                commit(requests.writes);
             }
-            if (!waiting.barriers().isEmpty() || isSyncDue()) {
+            if (health.isUnsettled()) {
+                writePath.settleDoubt();
+            }
+            if (!requests.barriers.isEmpty() || isSyncDue()) {
                 syncNow();
             } else if (scheduler.millis() >= witnessDueMillis) {
                 leaveWitness();
             }
         } catch (Throwable t) {
             // No caller may wait forever, whatever failed. Completed requests keep their result.
-            failUnanswered(t);
+            end(t);
             // Not a task failure: the cause is already reported, or the store is closing.
             if (health.isReadOnly() || health.isClosed()) {
                 return health.isClosed() ? Scheduler.UNTIL_WOKEN : untilNextRun();
             }
             throw t;
         }
-        waiting.barriers().forEach(barrier -> barrier.complete(null));
-        unanswered = null;
+        end(null);
         return untilNextRun();
     }
 
-    /** Fails the requests that were dequeued but not completed. */
-    private void failUnanswered(Throwable reason) {
-        Waiting waiting = unanswered;
-        if (waiting != null) {
-            waiting.fail(reason);
-            unanswered = null;
+    private synchronized Requests take() {
+        Requests full = queued;
+        queued = taken;
+        taken = full;
+        return full;
+    }
+
+    /** Answers the taken requests that have no answer yet. */
+    private synchronized void end(@Nullable Throwable failure) {
+        if (failure != null) {
+            taken.fail(failure);
         }
+        for (int i = 0; i < taken.barriers.size(); i++) {
+            taken.barriers.get(i).complete(true);
+        }
+        taken.clear();
     }
 
     private void commit(List<PendingWrite> group) {
@@ -349,33 +379,31 @@ public final class GroupCommit implements Task {
                         cause));
     }
 
-    private void rejectWrites(RuntimeException reason) {
-        failUnanswered(reason);
-        Waiting waiting;
-        synchronized (this) {
-            closed = true;
-            waiting = takeWaiting();
-        }
-        waiting.fail(reason);
+    private synchronized void rejectWrites(RuntimeException reason) {
+        closed = true;
+        taken.fail(reason);
+        queued.fail(reason);
+        queued.clear();
     }
 
-    private synchronized Waiting takeWaiting() {
-        // Allocate first, so that an OutOfMemoryError loses no request.
-        Waiting waiting = new Waiting(writes, barriers);
-        List<PendingWrite> noWrites = new ArrayList<>();
-        List<CompletableFuture<@Nullable Void>> noBarriers = new ArrayList<>();
-        writes = noWrites;
-        barriers = noBarriers;
-        return waiting;
-    }
+    /** The requests for one run of the task. Answering them does not allocate. */
+    private static final class Requests {
 
-    /** The requests for one run of the task. */
-    private record Waiting(
-            List<PendingWrite> writes, List<CompletableFuture<@Nullable Void>> barriers) {
+        final List<PendingWrite> writes = new ArrayList<>();
+        final List<Answer<Boolean>> barriers = new ArrayList<>();
 
         void fail(Throwable reason) {
-            writes.forEach(write -> write.fail(reason));
-            barriers.forEach(barrier -> barrier.completeExceptionally(reason));
+            for (int i = 0; i < writes.size(); i++) {
+                writes.get(i).fail(reason);
+            }
+            for (int i = 0; i < barriers.size(); i++) {
+                barriers.get(i).fail(reason);
+            }
+        }
+
+        void clear() {
+            writes.clear();
+            barriers.clear();
         }
     }
 }

@@ -12,8 +12,6 @@ import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemtableRebuilder implements Task {
 
     private record Request(
-            Segment segment,
-            Memtable failed,
-            Throwable cause,
-            CompletableFuture<Memtable> future) {}
+            Segment segment, Memtable failed, Throwable cause, Answer<Memtable> answer) {}
 
-    private final Scheduler scheduler;
     private final MemoryAllocator allocator;
     private final Events events;
     private final long hashSeed;
@@ -43,19 +37,17 @@ public final class MemtableRebuilder implements Task {
     private @Nullable Request request;
     private @Nullable Throwable abandoned;
 
+    /** The result of the request, until it is {@link #taken}. */
+    private @Nullable Memtable untaken;
+
     /**
      * Creates the task.
      *
      * @param signal wakes this task
      */
     public MemtableRebuilder(
-            Scheduler scheduler,
-            MemoryAllocator allocator,
-            Events events,
-            long hashSeed,
-            int longFrom,
-            Signal signal) {
-        this.scheduler = scheduler;
+            MemoryAllocator allocator, Events events, long hashSeed, int longFrom, Signal signal) {
+
         this.allocator = allocator;
         this.events = events;
         this.hashSeed = hashSeed;
@@ -64,51 +56,53 @@ public final class MemtableRebuilder implements Task {
     }
 
     /**
-     * Returns a new memtable over all records of a segment. Blocks until the task has built it.
+     * Returns a new memtable over all records of a segment. Blocks until the task has built it. If
+     * this call or the caller fails before {@link #taken}, the next call continues the request.
      *
      * @throws LogKVException.Io if the rebuild fails repeatedly
      */
     Memtable rebuild(Segment segment, Memtable failed, Throwable cause) {
-        CompletableFuture<Memtable> future = new CompletableFuture<>();
+        Answer<Memtable> answer;
         synchronized (this) {
-            if (abandoned == null) {
-                request = new Request(segment, failed, cause, future);
-                signal.send();
-            } else {
-                future.completeExceptionally(abandoned);
+            if (abandoned != null) {
+                throw failure(abandoned);
             }
+            if (request == null) {
+                request = new Request(segment, failed, cause, new Answer<>());
+                signal.send();
+            }
+            answer = request.answer();
         }
-        try {
-            return scheduler.await(future);
-        } catch (CompletionException e) {
-            throw new LogKVException.Io(
-                    "the write is in the log, but the memtable failed and could not be rebuilt",
-                    e.getCause());
-        }
+        return answer.await(signal);
+    }
+
+    /** Gives up ownership of the memtable that {@link #rebuild} returned. */
+    synchronized void taken() {
+        request = null;
+        untaken = null;
+    }
+
+    private static LogKVException.Io failure(Throwable cause) {
+        return new LogKVException.Io(
+                "the write is in the log, but the memtable failed and could not be rebuilt", cause);
     }
 
     @Override
     public long run() throws IOException {
         Request wanted;
         synchronized (this) {
-            wanted = request;
+            wanted = untaken == null && abandoned == null ? request : null;
         }
         if (wanted != null) {
             Memtable rebuilt = build(wanted);
-            // Release the writer first: a later failure must not leave it waiting.
-            boolean taken = wanted.future().complete(rebuilt);
             synchronized (this) {
-                // The writer may already have made a new request.
-                if (request != null && request.future() == wanted.future()) {
-                    request = null;
-                }
+                untaken = rebuilt;
             }
-            if (taken) {
+            // Release the writer first: a later failure must not leave it waiting.
+            if (wanted.answer().complete(rebuilt)) {
                 events.fire(
                         new Event.IndexRebuilt(
                                 wanted.segment().name(), rebuilt.entries(), wanted.cause()));
-            } else {
-                rebuilt.close();
             }
         }
         return Scheduler.UNTIL_WOKEN;
@@ -141,15 +135,17 @@ public final class MemtableRebuilder implements Task {
     }
 
     /** Fails the waiting request and all later ones. */
-    public void abandon(Throwable cause) {
-        Request waiting;
-        synchronized (this) {
-            abandoned = cause;
-            waiting = request;
-            request = null;
+    public synchronized void abandon(Throwable cause) {
+        abandoned = cause;
+        if (request != null) {
+            request.answer().fail(failure(cause));
         }
-        if (waiting != null) {
-            waiting.future().completeExceptionally(cause);
+    }
+
+    /** Frees a memtable that no writer has taken. Call it after the task has stopped. */
+    synchronized void close() {
+        if (untaken != null) {
+            untaken.close();
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.engine.write;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.Log;
+import dev.logkv.engine.read.ReadPath;
 import java.util.Set;
 
 /**
@@ -22,12 +23,15 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
      * Checks the preconditions against the newest state, for example that the buckets still exist
      * or that a key has the expected value. Runs under the write lock, right before the record is
      * started. If it throws, nothing is written and the writer gets the exception.
+     *
+     * @param sequence the newest state: {@link ReadPath#LATEST}, or a sequence number of the
+     *     pending group of synced writes
      */
-    void check();
+    void check(long sequence);
 
     /**
-     * Returns whether {@link #check} must see the effects of the staged writes. They are not
-     * readable until they are durable, so the group must then be committed first.
+     * Returns whether {@link #check} must see the effects of the staged writes. They are then
+     * written and indexed first, without becoming visible.
      */
     default boolean dependsOn(StagedGroup staged) {
         return false;
@@ -67,7 +71,7 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
             implements Mutation {
 
         @Override
-        public void check() {
+        public void check(long sequence) {
             // A put that races with a bucket drop is ordered before the drop.
         }
 
@@ -115,7 +119,7 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
             implements Mutation {
 
         @Override
-        public void check() {
+        public void check(long sequence) {
             precondition.check();
         }
 

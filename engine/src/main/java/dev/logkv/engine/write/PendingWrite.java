@@ -1,19 +1,20 @@
 package dev.logkv.engine.write;
 
-import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A synced write that is queued for group commit. The committing thread fills in the result, and
- * the writer waits on {@link #acknowledged()}.
+ * the writer waits on {@link #answer()}.
  */
 public final class PendingWrite {
 
     private final Mutation mutation;
-    private final CompletableFuture<Long> acknowledged = new CompletableFuture<>();
+    private final Answer<Boolean> answer = new Answer<>();
 
     private long from;
     private long to;
     private long lastSequence;
+    private @Nullable Throwable rejection;
 
     PendingWrite(Mutation mutation) {
         this.mutation = mutation;
@@ -33,6 +34,16 @@ public final class PendingWrite {
         this.lastSequence = lastSequence;
     }
 
+    /** Returns whether it has a record in the log. */
+    boolean isAppended() {
+        return to > 0;
+    }
+
+    /** Records why it has written nothing, which its writer learns when the group ends. */
+    void reject(Throwable reason) {
+        rejection = reason;
+    }
+
     long from() {
         return from;
     }
@@ -45,21 +56,22 @@ public final class PendingWrite {
         return lastSequence;
     }
 
-    /** Releases the writer: the write is durable and visible. */
+    /** Releases the writer: the write, and all that it has read, is durable and visible. */
     void acknowledge() {
-        acknowledged.complete(lastSequence);
+        if (rejection == null) {
+            answer.complete(true);
+        } else {
+            answer.fail(rejection);
+        }
     }
 
     /** Releases the writer with an exception. */
     void fail(Throwable reason) {
-        acknowledged.completeExceptionally(reason);
+        answer.fail(reason);
     }
 
-    /**
-     * Returns a future that completes with the sequence number of the last operation once the write
-     * is durable and visible.
-     */
-    public CompletableFuture<Long> acknowledged() {
-        return acknowledged;
+    /** Returns the answer, which is a result once the write is durable and visible. */
+    public Answer<Boolean> answer() {
+        return answer;
     }
 }

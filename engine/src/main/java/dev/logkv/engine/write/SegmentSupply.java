@@ -16,7 +16,6 @@ import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +92,7 @@ public final class SegmentSupply implements Task {
     }
 
     /** A waiting caller's request for a segment. */
-    private record Demand(long capacity, Purpose purpose, CompletableFuture<Ready> future) {}
+    private record Demand(long capacity, Purpose purpose, Answer<Ready> answer) {}
 
     /** The next segment is prepared once this fraction of the active one is used. */
     static final double AHEAD_FROM = 1.0 / 8;
@@ -103,7 +102,7 @@ public final class SegmentSupply implements Task {
 
     private final SegmentFactory factory;
     private final FinishedSegments finished;
-    private final Scheduler scheduler;
+
     private final SegmentMaker maker;
     private final Space space;
     private final SpaceWait spaceWait;
@@ -147,7 +146,6 @@ public final class SegmentSupply implements Task {
     public SegmentSupply(
             SegmentFactory factory,
             FinishedSegments finished,
-            Scheduler scheduler,
             MemoryAllocator allocator,
             Space space,
             SpaceWait spaceWait,
@@ -158,7 +156,7 @@ public final class SegmentSupply implements Task {
             long memtableBytesMax) {
         this.factory = factory;
         this.finished = finished;
-        this.scheduler = scheduler;
+
         this.maker = new SegmentMaker(factory, allocator, space, memtableBytesMax);
         this.space = space;
         this.spaceWait = spaceWait;
@@ -200,8 +198,8 @@ public final class SegmentSupply implements Task {
      */
     Ready take(long capacity, Purpose purpose) {
         while (true) {
-            CompletableFuture<Ready> own = new CompletableFuture<>();
-            CompletableFuture<Ready> asked;
+            Answer<Ready> own = new Answer<>();
+            Answer<Ready> asked;
             synchronized (this) {
                 if (abandoned != null) {
                     throw new LogKVException.Io(
@@ -213,14 +211,14 @@ public final class SegmentSupply implements Task {
                 if (demand == null) {
                     demand = new Demand(capacity, purpose, own);
                 }
-                asked = demand.future();
+                asked = demand.answer();
                 signal.send();
             }
             if (asked == own) {
-                return isOfWriter(purpose) ? awaitAsWriter(own) : Faults.await(scheduler, own);
+                return isOfWriter(purpose) ? awaitAsWriter(own) : own.await(signal);
             }
             // A failed writer left this request. It may replace the ready segment, so wait for it.
-            scheduler.await(asked.handle((_, _) -> Boolean.TRUE));
+            signal.await(asked.done());
         }
     }
 
@@ -229,18 +227,18 @@ public final class SegmentSupply implements Task {
      * Call it on an engine thread, after the task has stopped.
      */
     Ready takeAtClose() throws IOException {
-        Demand own = new Demand(SegmentHeader.BYTES, Purpose.IDLE, new CompletableFuture<>());
+        Demand own = new Demand(SegmentHeader.BYTES, Purpose.IDLE, new Answer<>());
         meet(own);
-        return Faults.await(scheduler, own.future());
+        return own.answer().get();
     }
 
     private static boolean fits(Ready prepared, long capacity, Purpose purpose) {
         return purpose != Purpose.IDLE && prepared.segment().capacity() >= capacity;
     }
 
-    private Ready awaitAsWriter(CompletableFuture<Ready> next) {
+    private Ready awaitAsWriter(Answer<Ready> next) {
         try (Stall _ = measures.stall(Cause.SEGMENT)) {
-            return Faults.await(scheduler, next);
+            return next.await(signal);
         }
     }
 
@@ -359,7 +357,7 @@ public final class SegmentSupply implements Task {
             if (isOfWriter(wanted.purpose())) {
                 spaceWait.served();
             }
-            wanted.future().complete(met);
+            wanted.answer().complete(met);
         } catch (LogKVException.OutOfSpace e) {
             if (wanted.purpose() != Purpose.IDLE) {
                 spaceWait.refused(maker.shortage(wanted.capacity(), wanted.purpose(), usual));
@@ -411,7 +409,7 @@ public final class SegmentSupply implements Task {
         synchronized (this) {
             demand = null;
         }
-        wanted.future().completeExceptionally(reason);
+        wanted.answer().fail(reason);
     }
 
     private void prepareIfWanted() throws IOException {

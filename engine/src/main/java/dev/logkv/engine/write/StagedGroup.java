@@ -1,22 +1,23 @@
 package dev.logkv.engine.write;
 
 import java.util.ArrayList;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The synced writes of one group commit that are staged in the log but not yet durable or visible.
- * Not thread-safe; only the committing thread uses it.
+ * The synced writes of one group commit that are not yet durable or visible, and those that have
+ * written nothing but may have read them. Answering them does not allocate. Not thread-safe; only
+ * the committing thread uses it.
  */
 final class StagedGroup {
 
     private final ArrayList<PendingWrite> writes = new ArrayList<>();
 
-    /** Transactions that conflict with a write in this group. */
-    private final List<PendingWrite> overtaken = new ArrayList<>();
+    /** The number of leading writes that are in the file and the memtable, and so can be read. */
+    private int readable;
 
-    private WrittenKeys keys = new WrittenKeys();
+    /** The keys of the writes from {@link #readable} up to {@link #counted}; null if none. */
+    private @Nullable WrittenKeys keys;
 
-    /** The number of writes whose keys are already in {@link #keys}. */
     private int counted;
 
     /** Preallocates for {@link #add}, which must not fail once the write is in the log. */
@@ -28,39 +29,79 @@ final class StagedGroup {
         writes.add(write);
     }
 
-    /**
-     * Registers a conflicting transaction, to be failed when this group ends. If it failed before
-     * the group is visible, its retry would read the same stale state.
-     */
-    void addOvertaken(PendingWrite transaction) {
-        overtaken.add(transaction);
-    }
-
-    List<PendingWrite> writes() {
-        return writes;
-    }
-
     boolean isEmpty() {
         return writes.isEmpty();
     }
 
-    /** Returns the keys that this group changes. */
-    WrittenKeys keys() {
-        while (counted < writes.size()) {
-            writes.get(counted++).mutation().addKeys(keys);
-        }
-        return keys;
+    /** Returns whether later writes may have read some of the group. */
+    boolean hasReadable() {
+        return readable > 0;
     }
 
-    /**
-     * Resets this group once its writes are visible or have failed, and fails the conflicting
-     * transactions.
-     */
-    void end() {
+    /** Returns the keys that the writes change which cannot be read yet. */
+    WrittenKeys keys() {
+        WrittenKeys all = keys == null ? new WrittenKeys() : keys;
+        keys = all;
+        for (; counted < writes.size(); counted++) {
+            if (writes.get(counted).isAppended()) {
+                writes.get(counted).mutation().addKeys(all);
+            }
+        }
+        return all;
+    }
+
+    /** Makes all writes readable. Their records must be in the file. */
+    void index(ActiveMemtable memtable) {
+        for (; readable < writes.size(); readable++) {
+            PendingWrite write = writes.get(readable);
+            // A rebuilt memtable already indexes the whole segment.
+            if (write.lastSequence() > memtable.indexedSequence()) {
+                memtable.index(write.from(), write.to());
+            }
+        }
+        forgetKeys();
+    }
+
+    /** Returns the number of writes that have a record. */
+    int appended() {
+        int count = 0;
+        for (int i = 0; i < writes.size(); i++) {
+            count += writes.get(i).isAppended() ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Answers all writes, once they are durable and visible, and empties this group. */
+    void acknowledge() {
+        for (int i = 0; i < writes.size(); i++) {
+            writes.get(i).acknowledge();
+        }
         writes.clear();
-        counted = 0;
-        keys = new WrittenKeys();
-        overtaken.forEach(transaction -> transaction.fail(Commit.conflict()));
-        overtaken.clear();
+        readable = 0;
+        forgetKeys();
+    }
+
+    /** Fails and removes the writes that cannot be read, because they were rolled back. */
+    void failUnreadable(Throwable reason) {
+        while (writes.size() > readable) {
+            PendingWrite write = writes.removeLast();
+            write.appended(0, 0, 0);
+            write.fail(reason);
+        }
+        forgetKeys();
+    }
+
+    /** Fails all writes, and empties this group. */
+    void fail(Throwable reason) {
+        while (!writes.isEmpty()) {
+            writes.removeLast().fail(reason);
+        }
+        readable = 0;
+        forgetKeys();
+    }
+
+    private void forgetKeys() {
+        keys = null;
+        counted = readable;
     }
 }

@@ -53,9 +53,9 @@ public final class Take implements Mutation {
 
     /** {@inheritDoc} Then finds the entry. */
     @Override
-    public void check() {
+    public void check(long sequence) {
         precondition.check();
-        try (StoreCursor cursor = readPath.scanUntracked(bucket, range)) {
+        try (StoreCursor cursor = readPath.scanUntracked(bucket, range, sequence)) {
             Entry first =
                     cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
             taken = first != null && condition.test(first) ? first : null;

@@ -9,6 +9,7 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.Signal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,10 @@ public final class Throttle {
     private final Duration stallTimeout;
     private final ToDoubleFunction<View> compactionDebt;
     private final Measures measures;
+    private final Signal flush;
+
+    /** The view that the last {@link #update} used, or null if that has failed. */
+    private volatile @Nullable View updatedFor;
 
     /** Whether stalls are permanently disabled. Guarded by this. */
     private boolean ended;
@@ -117,6 +122,7 @@ public final class Throttle {
      * @param memory reports the debt of a budget that several stores share
      * @param stallTimeout the longest that a write may stall
      * @param compactionDebt computes the compaction debt of a view
+     * @param flush the task that a stall waits for
      */
     public Throttle(
             Scheduler scheduler,
@@ -125,7 +131,8 @@ public final class Throttle {
             MemoryAllocator memory,
             Duration stallTimeout,
             ToDoubleFunction<View> compactionDebt,
-            Measures measures) {
+            Measures measures,
+            Signal flush) {
         this.scheduler = scheduler;
         this.state = state;
         this.memoryBudget = memoryBudget;
@@ -133,6 +140,7 @@ public final class Throttle {
         this.stallTimeout = stallTimeout;
         this.compactionDebt = compactionDebt;
         this.measures = measures;
+        this.flush = flush;
     }
 
     /**
@@ -143,6 +151,7 @@ public final class Throttle {
         CompletableFuture<@Nullable Void> released = null;
         synchronized (this) {
             View view = state.view();
+            updatedFor = null;
             debt = Math.max(flushDebt(view), compactionDebt.applyAsDouble(view));
             if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
@@ -152,9 +161,17 @@ public final class Throttle {
                 released = stopped;
                 stopped = null;
             }
+            updatedFor = view;
         }
         if (released != null) {
             released.complete(null);
+        }
+    }
+
+    /** Makes up for an {@link #update} that an error has prevented. */
+    public void catchUp() {
+        if (updatedFor != state.view()) {
+            update();
         }
     }
 
@@ -222,6 +239,9 @@ public final class Throttle {
 
     /** Implements {@link dev.logkv.LogKV#writeDelay}. */
     public long delayMillis() {
+        if (stopped != null) {
+            catchUp();
+        }
         CompletableFuture<@Nullable Void> wait = stopped;
         if (wait != null) {
             return Math.min(withhold(wait), POLL_MILLIS);
@@ -253,6 +273,9 @@ public final class Throttle {
      * @throws LogKVException.Io if the stall timeout expires
      */
     void enter(boolean isDeferred) {
+        if (stopped != null) {
+            catchUp();
+        }
         CompletableFuture<@Nullable Void> wait = stopped;
         if (wait != null) {
             Cause cause = cause();
@@ -272,6 +295,10 @@ public final class Throttle {
     }
 
     private LogKVException.Io tooLong(Cause cause) {
+        LogKVException.Io shortage = flush.shortage();
+        if (shortage != null) {
+            return shortage;
+        }
         if (cause == Cause.LOAD) {
             return new LogKVException.Io(
                     "writes are stalled while a bulk load is installed, which did not finish within "

@@ -80,12 +80,12 @@ public final class Update implements Mutation {
 
     /** {@inheritDoc} Then computes the new value. */
     @Override
-    public void check() {
+    public void check(long sequence) {
         precondition.check();
         if (expiryRule == null) {
-            present = readPath.get(bucket, key, ReadPath.LATEST);
+            present = readPath.get(bucket, key, sequence);
         } else {
-            Entry entry = readPath.entry(bucket, key);
+            Entry entry = readPath.entry(bucket, key, sequence);
             present = entry == null ? null : entry.value();
             expiryMillis = expiryRule.apply(entry == null ? null : entry.expiry());
         }

@@ -9,6 +9,7 @@ import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Stall;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
 import java.io.IOException;
@@ -27,10 +28,10 @@ import java.time.InstantSource;
  * overtake the group would not help: sequence numbers become visible in order, so their
  * acknowledgement would still have to wait.
  *
- * <p>A failure before the append fails only that write. A failed log write or fsync poisons the log
- * and makes the store read-only, unless the disk was full and the write could be rolled back; see
- * {@link Appender}. After a failed memtable insert, the memtable is rebuilt from the log while the
- * writer waits; see {@link ActiveMemtable}.
+ * <p>A failure before the append fails only that write, and so does a shortage of memory at any
+ * point. A failed log write or fsync poisons the log and makes the store read-only, unless the disk
+ * was full and the write could be rolled back; see {@link Appender}. After a failed memtable
+ * insert, the memtable is rebuilt from the log while the writer waits; see {@link ActiveMemtable}.
  */
 public final class WritePath {
 
@@ -165,7 +166,7 @@ public final class WritePath {
             lockSpinning();
             try {
                 memtable.checkWritable();
-                mutation.check();
+                mutation.check(ReadPath.LATEST);
                 if (mutation.operations() > 0) {
                     mutation.start(log);
                     appendStarted(mutation.operations(), mutation.spaceKind());
@@ -204,8 +205,10 @@ public final class WritePath {
         }
     }
 
-    /** Recovers from or reports an interrupted write now, instead of at the next write. */
-    void settleDoubt() {
+    /**
+     * Waits for the write or group in progress, and completes one that an error has interrupted.
+     */
+    public void settleDoubt() {
         lock.lock();
         try {
             memtable.resolveDoubt();
@@ -244,9 +247,13 @@ public final class WritePath {
         try {
             memtable.checkWritable();
             if (log.lacksWitness()) {
-                memtable.beginChange();
-                appender.mark(clock.millis());
-                memtable.endChange();
+                long end = log.active().endPosition();
+                memtable.change(
+                        () -> {
+                            if (log.active().endPosition() == end) {
+                                appender.mark(clock.millis());
+                            }
+                        });
             }
         } finally {
             lock.unlock();
@@ -274,16 +281,14 @@ public final class WritePath {
     /**
      * Fsyncs the log and ends it with a durable mark. Call it after the last write.
      *
-     * @throws IOException if an fsync fails, or an error has left the last write in doubt
+     * @throws IOException if an fsync fails
      */
     public void endLog() throws IOException {
-        if (memtable.hasOverflowed()) {
+        if (memtable.isInDoubt()) {
             log.fsync(); // no mark: its sequence number is unknown; recovery finds the end
             return;
         }
-        if (memtable.isInDoubt()) {
-            throw new IOException("the log was not synced: an error interrupted the last write");
-        }
+
         appender.endLog(clock.millis());
     }
 
@@ -321,9 +326,9 @@ public final class WritePath {
         return appender.syncs();
     }
 
-    /** Closes the active segment, which is missing from the view if an error interrupted a roll. */
+    /** See {@link ActiveMemtable#close}. */
     public void closeActive() throws IOException {
-        log.active().close();
+        memtable.close();
     }
 
     /** Returns how many writes were acknowledged as durable. */

@@ -43,14 +43,9 @@ public final class WrittenKeys {
         others.possible.all().forEach(range -> possible.add(range.getKey(), range.getValue()));
     }
 
-    /** Returns whether these writes definitely change the read set. */
-    boolean change(ReadSet reads) {
-        return reads.containsAny(keys) || reads.overlapsAny(deleted);
-    }
-
     /** Returns whether these writes may change the read set. */
     boolean mayChange(ReadSet reads) {
-        return change(reads) || reads.overlapsAny(possible);
+        return reads.containsAny(keys) || reads.overlapsAny(deleted) || reads.overlapsAny(possible);
     }
 
     boolean mayChange(BucketKey key) {

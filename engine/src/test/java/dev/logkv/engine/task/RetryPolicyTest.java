@@ -19,7 +19,7 @@ final class RetryPolicyTest {
 
     @Test
     void delayMillis_manyFailures_neverOverflows() {
-        RetryPolicy policy = new RetryPolicy(3, Long.MAX_VALUE, Integer.MAX_VALUE);
+        RetryPolicy policy = new RetryPolicy(3, Long.MAX_VALUE, Integer.MAX_VALUE, 0);
 
         assertThat(policy.delayMillis(62)).isEqualTo(3L << 61);
         for (int failures : new int[] {63, 64, 65, 66, 127, 128, 129, Integer.MAX_VALUE}) {
@@ -30,13 +30,13 @@ final class RetryPolicyTest {
 
     @Test
     void constructor_valuesOutOfRange_areRefusedByName() {
-        assertThatThrownBy(() -> new RetryPolicy(0, 10, 1))
+        assertThatThrownBy(() -> new RetryPolicy(0, 10, 1, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("firstDelayMillis is 0");
-        assertThatThrownBy(() -> new RetryPolicy(10, 9, 1))
+        assertThatThrownBy(() -> new RetryPolicy(10, 9, 1, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("maxDelayMillis is 9");
-        assertThatThrownBy(() -> new RetryPolicy(10, 10, 0))
+        assertThatThrownBy(() -> new RetryPolicy(10, 10, 0, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("failuresMax is 0");
     }

@@ -39,13 +39,13 @@ final class SupervisorThreadsTest {
                 new Supervisor(
                         scheduler,
                         new Events(_ -> {}, scheduler),
-                        new RetryPolicy(1, 1, 1),
+                        new RetryPolicy(1, 1, 1, 0),
                         (task, cause) -> givenUp.complete(task + ": " + cause.getMessage()));
         supervisor.supervise(
                 "broken",
                 () -> {
                     threads.add(Thread.currentThread());
-                    throw new OutOfMemoryError("injected");
+                    throw new AssertionError("injected");
                 });
         supervisor.supervise(
                 "healthy",

@@ -229,12 +229,12 @@ final class ThreadSchedulerTest {
     }
 
     @Test
-    void call_runsOnAFreshThread_whichHasEnded() throws Exception {
+    void call_runsOnAnEngineThread_whichRunsNestedCallsItself() throws Exception {
         Thread thread = Objects.requireNonNull(scheduler.call("open", Thread::currentThread));
 
-        assertThat(thread).isNotSameAs(Thread.currentThread());
-        assertThat(thread.getName()).isEqualTo("logkv-test-open");
-        assertThat(thread.isAlive()).isFalse();
+        assertThat(thread).isInstanceOf(EngineThread.class);
+        assertThat(thread.getName()).doesNotContain("open");
+        assertThat(scheduler.call("open", this::callName)).isEqualTo("logkv-test-open");
     }
 
     @Test
@@ -253,7 +253,7 @@ final class ThreadSchedulerTest {
                                     seen.add(callName());
                                     seen.add("flag " + Thread.currentThread().isInterrupted());
                                 });
-        awaitState(waiter.join(), Thread.State.WAITING);
+        awaitState(waiter.join(), Thread.State.TIMED_WAITING);
         virtual.interrupt();
 
         future.complete("done");

@@ -76,6 +76,14 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     @Override
+    public Worker standBy(String name, Step step) {
+        checkOwner();
+        SimulatedWorker worker = new SimulatedWorker(name, step, UNTIL_WOKEN);
+        workers.add(worker);
+        return worker;
+    }
+
+    @Override
     public Worker startConfined(String name, Step step) {
         return start(name, step);
     }
@@ -106,6 +114,13 @@ public final class SimulatedScheduler implements Scheduler {
 
     @Override
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
+        await(future, () -> {});
+        return future.join();
+    }
+
+    /** {@inheritDoc} The watchdog runs before time advances. */
+    @Override
+    public void await(CompletableFuture<?> future, Runnable watchdog) {
         checkHealthy();
         boolean interrupted = Thread.interrupted();
         SimulatedWorker waiting = current;
@@ -114,10 +129,9 @@ public final class SimulatedScheduler implements Scheduler {
             waiting.awaited = future;
         }
         try {
-            if (!pumpUntilDone(future, UNTIL_WOKEN)) {
+            if (!pumpUntilDone(future, UNTIL_WOKEN, watchdog)) {
                 throw fail("deadlock: no task is left to complete the awaited future", null);
             }
-            return future.join();
         } finally {
             if (waiting != null) {
                 waiting.awaited = outer;
@@ -131,7 +145,7 @@ public final class SimulatedScheduler implements Scheduler {
         checkHealthy();
         boolean interrupted = Thread.interrupted();
         try {
-            return pumpUntilDone(future, now + millis);
+            return pumpUntilDone(future, now + millis, () -> {});
         } finally {
             restore(interrupted);
         }
@@ -206,7 +220,7 @@ public final class SimulatedScheduler implements Scheduler {
      * @param end the deadline, or {@link #UNTIL_WOKEN} for none
      * @return whether the future completed
      */
-    private boolean pumpUntilDone(CompletableFuture<?> future, long end) {
+    private boolean pumpUntilDone(CompletableFuture<?> future, long end, Runnable watchdog) {
         long begin = now;
         int turns = 0;
         while (!future.isDone()) {
@@ -215,6 +229,7 @@ public final class SimulatedScheduler implements Scheduler {
                 continue;
             }
             turns = 0;
+            watchdog.run();
             long due = nextDue();
             if (due == UNTIL_WOKEN && end == UNTIL_WOKEN) {
                 return false;
@@ -274,7 +289,11 @@ public final class SimulatedScheduler implements Scheduler {
         worker.running = true;
         worker.woken = false;
         try {
-            worker.dueMillis = later(worker.step.run());
+            long delayMillis = worker.step.run();
+            worker.dueMillis = later(delayMillis);
+            if (delayMillis == DONE) {
+                workers.remove(worker);
+            }
         } catch (Throwable t) {
             if (failure != null) {
                 throw t; // already reported by a nested wait

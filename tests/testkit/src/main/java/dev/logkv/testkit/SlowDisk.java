@@ -72,7 +72,7 @@ public final class SlowDisk {
     }
 
     private Environment environment(Options options) {
-        return Environment.real(fileSystem, "slow", options.resources());
+        return Environment.real(fileSystem, "slow", options);
     }
 
     /** Sets the machine's memory. The block cache takes at most an eighth of it. */

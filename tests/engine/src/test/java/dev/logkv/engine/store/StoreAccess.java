@@ -1,15 +1,22 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Batch;
+import dev.logkv.Entry;
 import dev.logkv.LogKV;
+import dev.logkv.Range;
 import dev.logkv.Transaction;
+import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.Hold;
+import dev.logkv.engine.write.Mutation;
 import dev.logkv.engine.write.PendingWrite;
 import dev.logkv.engine.write.PriorityAccess;
+import dev.logkv.engine.write.Take;
+import dev.logkv.engine.write.Update;
 import dev.logkv.testkit.QueuedWrite;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives tests access to store internals. For example, one thread can queue several writes for group
@@ -38,6 +45,42 @@ public final class StoreAccess {
                         .submit(((StoreTransaction) transaction).finish()));
     }
 
+    /** Queues a durable update of a key in the default bucket. */
+    public static QueuedWrite submitUpdate(LogKV db, byte[] key, Update.Rule rule) {
+        StoreParts parts = ((Store) db).parts();
+        return submit(
+                db,
+                new Update(
+                        parts.readPath().verifying(),
+                        () -> {},
+                        CatalogLayout.DEFAULT_ID,
+                        key,
+                        rule,
+                        null));
+    }
+
+    /** Queues the durable removal of the default bucket's first entry, which a consumer sees. */
+    public static QueuedWrite submitTake(LogKV db, Consumer<Entry> consumer) {
+        StoreParts parts = ((Store) db).parts();
+        Predicate<Entry> any =
+                first -> {
+                    consumer.accept(first);
+                    return true;
+                };
+        return submit(
+                db,
+                new Take(
+                        parts.readPath().verifying(),
+                        () -> {},
+                        CatalogLayout.DEFAULT_ID,
+                        Range.all(),
+                        any));
+    }
+
+    private static QueuedWrite submit(LogKV db, Mutation mutation) {
+        return new Queued(((Store) db).parts().groupCommit().submit(mutation));
+    }
+
     /** Returns whether the calling thread's transaction has priority over other writers. */
     public static boolean hasPriority(LogKV db) {
         return PriorityAccess.hasPriority(((Store) db).parts().starvationGuard());
@@ -54,11 +97,11 @@ public final class StoreAccess {
                 parts.environment().clock().millis());
     }
 
-    private record Queued(PendingWrite write) implements QueuedWrite {
+    private record Queued(PendingWrite write, CompletableFuture<?> acknowledged)
+            implements QueuedWrite {
 
-        @Override
-        public CompletableFuture<?> acknowledged() {
-            return write.acknowledged();
+        Queued(PendingWrite write) {
+            this(write, write.answer().done().thenApply(_ -> write.answer().get()));
         }
 
         @Override

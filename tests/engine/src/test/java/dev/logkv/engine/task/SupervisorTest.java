@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 final class SupervisorTest {
 
-    private static final RetryPolicy POLICY = new RetryPolicy(10, 50, 6);
+    private static final RetryPolicy POLICY = new RetryPolicy(10, 50, 6, 1_000);
 
     private final SimulatedScheduler scheduler = new SimulatedScheduler(3, new VirtualClock(0));
     private final List<Event> events = new ArrayList<>();
@@ -127,6 +128,34 @@ final class SupervisorTest {
         assertThat(runs).containsExactly(0L, 10L, 30L, 70L);
         assertThat(events).hasSize(4).endsWith(new Event.TaskRecovered("flusher", 3));
         assertThat(escalations).isEmpty();
+    }
+
+    @Test
+    void run_isShortOfMemoryForLong_isNeverGivenUpButWaitsForItEnd() {
+        Signal signal = new Signal();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        supervisor.supervise(
+                "flusher",
+                () -> {
+                    if (scheduler.millis() < 10_000) {
+                        throw new InternalError(new OutOfMemoryError("injected"));
+                    }
+                    done.complete(true);
+                    return Scheduler.UNTIL_WOKEN;
+                },
+                signal);
+
+        for (int caller = 0; caller < 3; caller++) {
+            assertThatThrownBy(() -> signal.await(done))
+                    .hasMessageContainingAll("'flusher'", "out of memory", "injected");
+        }
+        assertThat(scheduler.millis())
+                .isBetween(POLICY.patienceMillis() / 2, POLICY.patienceMillis());
+        scheduler.advance(10_000);
+
+        assertThat(done).isDone();
+        assertThat(escalations).isEmpty();
+        assertThat(events.getLast()).isInstanceOf(Event.TaskRecovered.class);
     }
 
     @Test

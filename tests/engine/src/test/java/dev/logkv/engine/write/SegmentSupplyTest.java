@@ -123,7 +123,6 @@ class SegmentSupplyTest {
         return new SegmentSupply(
                 factory,
                 finished,
-                scheduler,
                 (arena, bytes, alignment) -> arena.allocate(bytes, alignment),
                 new Fixed(left),
                 new SpaceWait(

@@ -6,17 +6,13 @@ import dev.logkv.tests.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Injects {@code OutOfMemoryError} at the heap allocations of the write path, on calling and
- * background threads. A failure before the log append fails only that write. A later failure leaves
- * the store correct or read-only, and correct after reopening. No caller may hang.
- */
+/** Runs {@link ShortageRun} on an engine whose allocations and thread starts can fail. */
 @Tag("slow")
 @Tag("core")
 class HeapFaultTest {
 
     @Test
-    void heapRunsOut_anywhereInAWrite_nothingIsLostAndNobodyWaits() {
+    void shortage_inAnyTaskOrWrite_losesNothingAndEnds() {
         PatchedEngine engine = PatchedEngine.withHeapFaults();
         Seeds.run(
                 0,

@@ -14,20 +14,38 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Throws {@code OutOfMemoryError} at the engine's n-th heap allocation, and optionally at the next
  * few, which hits the error handlers too. It instruments the engine's bytecode with a hook before
  * each allocating instruction and each JDK call that may allocate, such as those of collections and
- * futures.
+ * futures, and before each call that may start a thread.
  *
  * <p>Not thread-safe. The state is static, so only one instance per class loader can be active.
  */
-public final class HeapFaults implements MemoryFaults {
+public final class HeapFaults {
 
     private static final ClassDesc SELF = ClassDesc.of(HeapFaults.class.getName());
+    private static final int PLACES_MAX = 5;
     private static final MethodTypeDesc NOTHING = MethodTypeDesc.of(ConstantDescs.CD_void);
+
+    /** The methods of collections that do not allocate. */
+    private static final Set<String> FREE =
+            Set.of(
+                    "isEmpty",
+                    "size",
+                    "get",
+                    "getFirst",
+                    "getLast",
+                    "peek",
+                    "poll",
+                    "contains",
+                    "clear",
+                    "remove",
+                    "removeFirst",
+                    "removeLast");
 
     private static long calls;
     private static long failFrom;
@@ -59,10 +77,17 @@ public final class HeapFaults implements MemoryFaults {
         if (armed) {
             calls++;
             if (calls >= failFrom && calls < failTo) {
-                places.add(place());
+                if (places.size() < PLACES_MAX) {
+                    places.add(place());
+                }
                 throw new OutOfMemoryError("injected");
             }
         }
+    }
+
+    /** Returns the number of allocations since the faults were set. */
+    static long count() {
+        return calls;
     }
 
     private static String place() {
@@ -110,41 +135,37 @@ public final class HeapFaults implements MemoryFaults {
         return switch (owner) {
             case "java/util/concurrent/CompletableFuture" ->
                     !method.equals("complete") && !method.equals("isDone");
-            case "java/util/List", "java/util/ArrayList", "java/util/Map", "java/util/HashMap" ->
-                    !method.equals("isEmpty") && !method.equals("size") && !method.equals("get");
-            case "java/lang/foreign/MemorySegment" -> method.equals("asSlice");
-            default -> owner.startsWith("java/util/stream/");
+            // The engine declares an ArrayList where it ensures the capacity first.
+            case "java/util/ArrayList" -> !method.equals("add") && !FREE.contains(method);
+            case "java/util/List",
+                    "java/util/Set",
+                    "java/util/Queue",
+                    "java/util/Deque",
+                    "java/util/Map",
+                    "java/util/HashMap" ->
+                    !FREE.contains(method);
+            case "java/lang/foreign/MemorySegment" ->
+                    method.equals("asSlice") || method.equals("ofArray");
+            case "java/util/Arrays" -> method.startsWith("copyOf");
+            case "java/lang/String" -> method.startsWith("format");
+            // These may have to start a thread.
+            case "dev/logkv/engine/task/Scheduler" ->
+                    Set.of("call", "detach", "start", "startConfined", "standBy").contains(method);
+            default -> owner.startsWith("java/util/stream/") || owner.startsWith("[");
         };
     }
 
-    @Override
-    public void arm() {
+    void arm() {
         armed = true;
     }
 
-    @Override
-    public void disarm() {
+    void disarm() {
         armed = false;
     }
 
-    @Override
-    public void stop() {
-        failTo = 0;
-    }
-
-    @Override
-    public boolean areForEver() {
-        return false;
-    }
-
-    @Override
-    public boolean mayLeak() {
+    /** Returns whether files may leak, because the cleanup after one failure can hit another. */
+    boolean mayLeak() {
         return inRow > 1;
-    }
-
-    @Override
-    public boolean happened() {
-        return calls >= nth;
     }
 
     @Override

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Fails each off-heap allocation of a memtable in turn. A failure before the log append fails only
  * that write. After the append, the memtable is rebuilt from the log and the write succeeds. A
- * permanent failure makes the store read-only, with the reason.
+ * permanent failure that is not a shortage makes the store read-only, with the reason.
  */
 @Tag("slow")
 @Tag("core")
 class IndexFaultTest {
 
-    private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes(true);
+    private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes();
 
     private final QuietLog quiet = new QuietLog();
 
@@ -45,7 +45,7 @@ class IndexFaultTest {
             this.nth = nth;
             this.forEver = forEver;
             this.failure =
-                    nth % 2 == 0
+                    nth % 2 == 0 && !forEver
                             ? () -> new OutOfMemoryError("injected")
                             : () -> new IllegalArgumentException("injected");
         }

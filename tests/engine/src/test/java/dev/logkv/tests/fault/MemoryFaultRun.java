@@ -69,12 +69,8 @@ public final class MemoryFaultRun {
         }
     }
 
-    /**
-     * Returns enough small writes to grow a memtable several times and to fill a few segments.
-     *
-     * @param groups whether to include group commits of concurrent writes
-     */
-    public static List<StoreAction> writes(boolean groups) {
+    /** Returns enough small writes to grow a memtable several times and to fill a few segments. */
+    public static List<StoreAction> writes() {
         List<StoreAction> actions = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             Change change = Change.put("key" + i % 150, "v" + i);
@@ -82,11 +78,8 @@ public final class MemoryFaultRun {
                     switch (i % 10) {
                         case 3 -> StoreAction.write(change, Durability.SYNC);
                         case 6 ->
-                                groups
-                                        ? new StoreAction.Group(
-                                                List.of(List.of(change), List.of(change, change)))
-                                        : new StoreAction.Write(
-                                                List.of(change, change), Durability.SYNC);
+                                new StoreAction.Group(
+                                        List.of(List.of(change), List.of(change, change)));
                         case 9 ->
                                 new StoreAction.Write(
                                         List.of(change, Change.delete("key" + i / 2)),
@@ -121,12 +114,12 @@ public final class MemoryFaultRun {
         }
         check();
         driver.close();
-        assertNothingLeaked();
+        fs.assertNothingLeaked();
         faults.stop();
         driver.open();
         check();
         driver.close();
-        assertNothingLeaked();
+        fs.assertNothingLeaked();
     }
 
     private void openOrRetry() {
@@ -134,7 +127,7 @@ public final class MemoryFaultRun {
             driver.open();
         } catch (OutOfMemoryError | IllegalArgumentException e) {
             assertThat(e).hasMessage("injected");
-            assertNothingLeaked();
+            fs.assertNothingLeaked();
             if (faults.areForEver()) {
                 faults.stop();
             }
@@ -148,11 +141,11 @@ public final class MemoryFaultRun {
         try {
             if (action instanceof StoreAction.Reopen) {
                 driver.close();
-                assertNothingLeaked();
+                fs.assertNothingLeaked();
                 openOrRetry();
                 readOnly = false;
             } else {
-                act(action);
+                driver.perform(action);
                 assertThat(wasReadOnly && history.acknowledged() > before)
                         .as("acknowledged by a read-only store")
                         .isFalse();
@@ -164,21 +157,6 @@ public final class MemoryFaultRun {
             if (!wasReadOnly) {
                 check();
             }
-        }
-    }
-
-    private void act(StoreAction action) {
-        faults.arm();
-        try {
-            driver.perform(action);
-        } finally {
-            faults.disarm();
-        }
-    }
-
-    private void assertNothingLeaked() {
-        if (!faults.mayLeak()) {
-            fs.assertNothingLeaked();
         }
     }
 

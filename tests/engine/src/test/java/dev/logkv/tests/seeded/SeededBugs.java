@@ -470,8 +470,8 @@ public final class SeededBugs {
                 SeededBug.of(
                         "merges do not know of transactions",
                         "read/Snapshots.java",
-                        "if (all.isEmpty() || all.getLast() != held.sequence) {",
-                        "if (held.millis == Held.NO_TIME) {",
+                        "all.add(Math.min(held.sequence, visible));",
+                        "all.add(held.millis == Held.NO_TIME ? held.sequence : visible);",
                         "transactions"),
                 SeededBug.of(
                         "merges drop what has expired since a transaction began",

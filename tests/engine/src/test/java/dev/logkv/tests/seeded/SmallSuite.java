@@ -14,14 +14,13 @@ import dev.logkv.testkit.ModelOptions;
 import dev.logkv.testkit.ModelRun;
 import dev.logkv.testkit.RandomOperations;
 import dev.logkv.testkit.SimulatedEnvironment;
-import dev.logkv.testkit.StoreAction;
 import dev.logkv.tests.backup.BackupCrashTest;
 import dev.logkv.tests.corruption.DamageTest;
 import dev.logkv.tests.corruption.LocalCorruptionTest;
 import dev.logkv.tests.corruption.TreeDamageTest;
 import dev.logkv.tests.fault.FaultSweep;
 import dev.logkv.tests.fault.HeapFaults;
-import dev.logkv.tests.fault.MemoryFaultRun;
+import dev.logkv.tests.fault.ShortageRun;
 import dev.logkv.tests.feed.FeedContinuityTest;
 import dev.logkv.tests.model.OperatorYear;
 import dev.logkv.tests.space.RangeCompactionModelTest;
@@ -30,7 +29,6 @@ import dev.logkv.tests.transaction.DeleteHeavyTransactions;
 import dev.logkv.tests.transaction.TransactionHistory;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,7 +67,8 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
     /** One seed for each configuration, and one that finds a rarely visible bug in skipping. */
     private static final List<Integer> DELETE_HEAVY_SEEDS = List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 31);
 
-    private static final int HEAP_STRIDE = 199;
+    /** The number of runs for each seed, each with another failing allocation. */
+    private static final int SHORTAGES = 70;
 
     /** Shares no factor with the number of scenarios. */
     private static final int SPACE_STEP = 13;
@@ -128,7 +127,7 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
                             () ->
                                     new RangeCompactionModelTest()
                                             .compactRange_amidSkippedTombstones_bringsNoKeyBack());
-            case "heap" -> one(() -> heap(Long.parseLong(rest)));
+            case "heap" -> one(() -> ShortageRun.sweep(Long.parseLong(rest), SHORTAGES));
             default -> throw new IllegalArgumentException("there is no suite " + suite);
         };
     }
@@ -220,33 +219,5 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
             case "transactions" -> DeleteHeavyTransactions.history(seed).run(TRANSACTIONS / 5);
             default -> throw new IllegalArgumentException("no delete-heavy suite " + suite);
         }
-    }
-
-    /** Fails one allocation in {@link #HEAP_STRIDE}. It is prime, to reach all call sites. */
-    private static void heap(long seed) {
-        List<StoreAction> actions = MemoryFaultRun.writes(false);
-        // Initialize all classes first, because a failed initializer is never retried.
-        MemoryFaultRun.of(HeapFaults.from(Long.MAX_VALUE - 1, 1), actions);
-        int runs = 0;
-        int failed = 0;
-        int readOnly = 0;
-        for (int inRow : new int[] {1, 2, 5}) {
-            HeapFaults faults;
-            long nth = 1 + seed % HEAP_STRIDE;
-            do {
-                faults = HeapFaults.from(nth, inRow);
-                MemoryFaultRun run = MemoryFaultRun.of(faults, actions);
-                runs++;
-                failed += run.failed() > 0 ? 1 : 0;
-                readOnly += run.isReadOnly() ? 1 : 0;
-                nth += HEAP_STRIDE;
-            } while (faults.happened());
-        }
-        System.out.printf(
-                Locale.ROOT,
-                "heap ran out: %d times, %d told to a writer, %d left a read-only store\n",
-                runs,
-                failed,
-                readOnly);
     }
 }

@@ -1,0 +1,19 @@
+package dev.logkv.engine.task;
+
+import java.util.Deque;
+import java.util.LinkedList;
+
+/** Creates queues that survive an {@link OutOfMemoryError}. */
+public final class Queues {
+
+    private Queues() {}
+
+    /**
+     * Returns a queue that a failed insert leaves unchanged. An {@code ArrayDeque} that cannot grow
+     * appears empty afterwards. Not thread-safe.
+     */
+    @SuppressWarnings("JdkObsolete") // see above
+    public static <T> Deque<T> failureAtomic() {
+        return new LinkedList<>();
+    }
+}
