@@ -2,14 +2,13 @@ package dev.logkv.kafka.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.Bucket;
-import dev.logkv.Cursor;
 import dev.logkv.Range;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketCursor implements AutoCloseable {
 
-    private final Cursor cursor;
+    private final RevocableCursor cursor;
     private final Range range;
     private final LongAdder scanned;
 
@@ -47,21 +46,26 @@ final class BucketCursor implements AutoCloseable {
     private byte @Nullable [] row;
 
     /**
+     * @param bucket opens a cursor over a range of the bucket
      * @param isOneKey whether the bounds differ only in the suffix of {@link TimedKeys}, and keys
      *     of another length may be left out
      * @param scanned counts each step in the bucket
      */
-    BucketCursor(Bucket bucket, Range range, boolean isOneKey, LongAdder scanned) {
+    BucketCursor(
+            Function<Range, RevocableCursor> bucket,
+            Range range,
+            boolean isOneKey,
+            LongAdder scanned) {
         this.range = range;
         this.scanned = scanned;
         byte[] from = range.from();
         byte[] to = range.to();
         if (isOneKey && from != null && to != null && LongKeys.isLong(from)) {
             this.orderedBytes = from.length;
-            this.cursor = bucket.scan(LongKeys.between(from, to, range.isReversed()));
+            this.cursor = bucket.apply(LongKeys.between(from, to, range.isReversed()));
         } else {
             this.orderedBytes = 0;
-            this.cursor = bucket.scan(LongKeys.covering(range));
+            this.cursor = bucket.apply(LongKeys.covering(range));
         }
     }
 
@@ -107,7 +111,7 @@ final class BucketCursor implements AutoCloseable {
 
     private byte @Nullable [] read() {
         scanned.increment();
-        return cursor.next() ? cursor.key() : null;
+        return cursor.next();
     }
 
     private Iterator<byte[]> readGroup(byte[] first) {

@@ -61,6 +61,7 @@ final class SharedStore {
 
     private final Set<String> inUse = ConcurrentHashMap.newKeySet();
     private final LongAdder scanned = new LongAdder();
+    private final OpenCursors cursors = new OpenCursors();
     private final ScheduledThreadPoolExecutor cleaner;
 
     /**
@@ -138,6 +139,12 @@ final class SharedStore {
         var unused =
                 shared.cleaner.scheduleWithFixedDelay(
                         shared::clean, CLEANING_SECONDS, CLEANING_SECONDS, TimeUnit.SECONDS);
+        var _ =
+                shared.cleaner.scheduleWithFixedDelay(
+                        shared::sweep,
+                        OpenCursors.SWEEP_SECONDS,
+                        OpenCursors.SWEEP_SECONDS,
+                        TimeUnit.SECONDS);
         return shared;
     }
 
@@ -239,6 +246,21 @@ final class SharedStore {
         return scanned;
     }
 
+    OpenCursors cursors() {
+        return cursors;
+    }
+
+    /** Releases the cursors of leaked iterators. An exception would end the schedule. */
+    void sweep() {
+        try {
+            cursors.sweep(() -> OpenCursors.Load.of(store.stats()));
+        } catch (LogKVException | IllegalStateException e) {
+            LOG.log(System.Logger.Level.DEBUG, "Cannot release idle iterators; retrying", e);
+        } catch (OutOfMemoryError e) {
+            // The next sweep continues.
+        }
+    }
+
     /** Returns a bucket, and protects it from being dropped until {@link #leave}. */
     Bucket use(String bucket) {
         inUse.add(bucket);
@@ -293,6 +315,8 @@ final class SharedStore {
                     System.Logger.Level.DEBUG,
                     "Cannot drop unused buckets; retrying in a minute",
                     e);
+        } catch (OutOfMemoryError e) {
+            // Thrown from here, it would cancel all later cleanings.
         }
     }
 

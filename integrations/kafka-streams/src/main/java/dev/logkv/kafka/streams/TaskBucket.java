@@ -41,6 +41,7 @@ final class TaskBucket {
     private final StateStoreContext context;
     private final SharedStore shared;
     private final Bucket bucket;
+    private final OpenCursors.Owner owner;
     private final byte[] commitKey;
     private final boolean isTransactional;
     private final boolean arePositionsLogged;
@@ -74,6 +75,7 @@ final class TaskBucket {
         this.context = context;
         this.shared = shared;
         this.bucket = bucket;
+        this.owner = new OpenCursors.Owner(store + " in task " + context.taskId());
         this.commitKey = SharedStore.commitKey(bucket.name());
         this.committed = committed;
         this.isTransactional = Settings.areStoresTransactional(context.appConfigs());
@@ -153,12 +155,16 @@ final class TaskBucket {
                         : staged.scan(range);
         try {
             return new Scan(
-                    new BucketCursor(bucket, range, isOneKey, shared.scanned()),
+                    new BucketCursor(this::cursor, range, isOneKey, shared.scanned()),
                     writes,
                     range.isReversed());
         } catch (LogKVException | IllegalStateException e) {
             throw failure(e);
         }
+    }
+
+    private RevocableCursor cursor(Range range) {
+        return shared.cursors().watch(bucket.scan(range), owner);
     }
 
     long estimateCount() {
@@ -342,6 +348,7 @@ final class TaskBucket {
     synchronized void close() {
         if (!isClosed) {
             isClosed = true;
+            owner.close();
             shared.leave(bucket.name());
             translate(
                     store,
