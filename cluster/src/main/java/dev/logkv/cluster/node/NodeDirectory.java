@@ -37,6 +37,12 @@ final class NodeDirectory implements Closeable {
         } catch (OverlappingFileLockException e) {
             lock.close();
             throw new IllegalStateException("another node is running in " + root, e);
+        } catch (IOException e) {
+            lock.close();
+            throw new IOException(
+                    "the file system of %s cannot lock files (%s); use a directory on a local disk"
+                            .formatted(root, e.getMessage()),
+                    e);
         }
     }
 

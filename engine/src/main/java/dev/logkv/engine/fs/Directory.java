@@ -163,6 +163,9 @@ public interface Directory extends AutoCloseable {
      * the file {@value #LOCK_FILE}, which also names the holder. The name is checked too, because
      * POSIX drops a process's lock when it closes any channel on the file.
      *
+     * <p>If a process on another machine has left the directory locked, this may wait ten seconds
+     * for a sign of life from it; see {@link #takeover}.
+     *
      * <p>If the lock is lost anyway, every later modification and fsync fails with a message that
      * names the new holder.
      *
@@ -170,6 +173,20 @@ public interface Directory extends AutoCloseable {
      *     holder
      */
     void lock() throws IOException;
+
+    /**
+     * The previous holder of the lock, which has not released it and may be on another machine.
+     *
+     * @param holder describes the process
+     * @param isShared whether that machine may still have the directory mounted. The process can no
+     *     longer sync, create, rename or delete files, but it can write to those that it has mapped
+     */
+    record Takeover(String holder, boolean isShared) {}
+
+    /** Returns from which process {@link #lock} has taken the directory, or null. */
+    default @Nullable Takeover takeover() {
+        return null;
+    }
 
     /**
      * Takes a shared lock, held until {@link #close}, that stops the writer from recycling files.
@@ -204,8 +221,8 @@ public interface Directory extends AutoCloseable {
 
     /**
      * Returns whether any process holds the {@link #lock} now. Never makes a starting writer fail.
-     * Misses a writer in another container or on another machine that does not hold the named lock
-     * described in docs/format/lock.md.
+     * Misses a writer in another container or on another machine that has neither the named lock
+     * nor the lease described in docs/format/lock.md. A lease counts for a minute after a crash.
      */
     boolean hasWriter() throws IOException;
 

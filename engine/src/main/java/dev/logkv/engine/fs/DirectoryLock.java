@@ -1,6 +1,7 @@
 package dev.logkv.engine.fs;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Directory.Takeover;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive lock that allows only one writer per store directory. It combines three mechanisms,
+ * The exclusive lock that allows only one writer per store directory. It combines four mechanisms,
  * because none is sufficient alone:
  *
  * <ol>
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *       rejected while the named process runs. If it gets in anyway (from another machine or
  *       container, or after the file was deleted), {@link #check} shows the old holder that its
  *       line or the file is gone.
- *   <li>An in-process registry, because the other two cannot distinguish users within one JVM.
+ *   <li>An in-process registry, because those two cannot distinguish users within one JVM.
+ *   <li>A {@link Lease} on a file system that other machines may mount, because they need not share
+ *       OS locks, and may read the holder's identity from a cache.
  * </ol>
  *
  * <p>A copy made of hard links shares the lock file with the original. Only one directory may use
@@ -63,6 +66,8 @@ final class DirectoryLock {
     private final @Nullable Inode inode;
     private final Object key;
     private final LockFile file;
+    private final Lease lease;
+    private final @Nullable Takeover takeover;
 
     /** The expected content of the lock file while this process holds it. */
     private final String line;
@@ -73,7 +78,10 @@ final class DirectoryLock {
     /** Identifies the file where there are no inodes. */
     private final @Nullable FileStamp stamp;
 
-    private DirectoryLock(Place place, LockFile file, String line) throws IOException {
+    private DirectoryLock(Place place, LockFile file, String line, @Nullable Takeover takeover)
+            throws IOException {
+        this.lease = place.lease;
+        this.takeover = takeover;
         this.stamp = place.inode == null ? FileStamp.of(place.lockFile()) : null;
         this.directory = place.real;
         this.inode = place.inode;
@@ -83,11 +91,33 @@ final class DirectoryLock {
         this.heldNanos = System.nanoTime();
     }
 
-    /** The directory to lock. */
-    private record Place(Path given, Path real, @Nullable Inode inode) {
+    /** The directory to lock, and the lease to claim for it. */
+    private record Place(Path given, Path real, @Nullable Inode inode, Lease lease) {
 
         Object key() {
-            return inode == null ? real : inode.name();
+            return keyOf(real, inode);
+        }
+
+        /**
+         * Returns the process on another machine that has not closed the directory, or null.
+         *
+         * @param named the holder that the lock file has named
+         */
+        @Nullable Takeover takeover(@Nullable Holder named) {
+            String lessee = lease.predecessor();
+            if (lessee != null) {
+                return new Takeover(lessee, true);
+            }
+            if (named == null || inode == null || named.isOnThisMount(inode)) {
+                return null;
+            }
+            // Without a lease, it was an earlier release or the machine that has the disk.
+            boolean isCopyOrReboot =
+                    named.isElsewhereOnDevice(inode)
+                            || named.host().equals(Holder.current(null).host());
+            return lease.isShared() || !isCopyOrReboot
+                    ? new Takeover(named.words(), lease.isShared())
+                    : null;
         }
 
         Path lockFile() {
@@ -103,9 +133,23 @@ final class DirectoryLock {
     /**
      * @throws LogKVException.Locked if the directory is already locked; names the holder
      */
-    static DirectoryLock acquire(Path directory) throws IOException {
+    static DirectoryLock acquire(Path directory, Mounts mounts) throws IOException {
         Path real = directory.toRealPath();
-        Place place = new Place(directory, real, Inode.of(real));
+        Inode inode = Inode.of(real);
+        Lease lease = Lease.await(directory, real, inode, mounts);
+        try {
+            return acquire(new Place(directory, real, inode, lease));
+        } catch (Throwable failure) {
+            Cleanup.after(failure, lease::close);
+            throw failure;
+        }
+    }
+
+    private static Object keyOf(Path real, @Nullable Inode inode) {
+        return inode == null ? real : inode.name();
+    }
+
+    private static DirectoryLock acquire(Place place) throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             synchronized (HELD) {
                 DirectoryLock taken = attempt(place, attempt == ATTEMPTS);
@@ -158,7 +202,9 @@ final class DirectoryLock {
                     && holder.isAnotherThatRuns(ProcessTable.SYSTEM, present)) {
                 throw place.refusal(holder);
             }
-            return isLinked ? makeOwn(place, present) : named(place, file, place.lockFile());
+            return isLinked
+                    ? makeOwn(place, present)
+                    : named(place, file, place.lockFile(), holder);
         }
         if (isLinked && holder != null && holder.isElsewhereOnDevice(place.inode)) {
             return makeOwn(place, present);
@@ -187,8 +233,10 @@ final class DirectoryLock {
                 Files.delete(unfinished);
                 return null;
             }
-            DirectoryLock named = named(place, made, unfinished);
-            Files.move(unfinished, place.lockFile(), StandardCopyOption.ATOMIC_MOVE);
+            DirectoryLock named = named(place, made, unfinished, null);
+            if (named != null) {
+                Files.move(unfinished, place.lockFile(), StandardCopyOption.ATOMIC_MOVE);
+            }
             lock = named;
             return lock;
         } finally {
@@ -198,17 +246,29 @@ final class DirectoryLock {
         }
     }
 
-    /** Writes this process's identity into a file that it has locked. */
-    private static DirectoryLock named(Place place, LockFile file, Path path) throws IOException {
+    /**
+     * Claims the lease, and writes this process's identity into a file that it has locked.
+     *
+     * @param before the holder that the file has named
+     * @return null if another machine is opening the directory too
+     */
+    private static @Nullable DirectoryLock named(
+            Place place, LockFile file, Path path, @Nullable Holder before) throws IOException {
+        if (!place.lease.claim()) {
+            return null;
+        }
         if (place.inode != null) {
             place.inode.own(path);
         }
         try {
             file.write(Holder.current(place.inode).line());
+            if (place.lease.isShared()) {
+                file.publish();
+            }
         } catch (IOException e) {
             // The disk is full. The lock is still held, but does not name its holder.
         }
-        return new DirectoryLock(place, file, file.text());
+        return new DirectoryLock(place, file, file.text(), place.takeover(before));
     }
 
     /**
@@ -228,21 +288,49 @@ final class DirectoryLock {
      */
     static @Nullable String holderOf(Path directory) throws IOException {
         Path real = directory.toRealPath();
-        Place place = new Place(directory, real, Inode.of(real));
+        Inode inode = Inode.of(real);
+        String here = holderOnThisMachine(real, inode);
+        return here != null || inode == null ? here : lessee(real, inode);
+    }
+
+    /** Describes the process on another machine that has recently renewed a lease, or is null. */
+    private static @Nullable String lessee(Path real, Inode inode) throws IOException {
+        return LeaseFile.foreign(real, inode).stream()
+                .filter(LeaseFile::isRecent)
+                .map(LeaseFile::words)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable String holderOnThisMachine(Path real, @Nullable Inode inode)
+            throws IOException {
+        Path lockFile = real.resolve(Directory.LOCK_FILE);
         synchronized (HELD) {
-            if (HELD.containsKey(place.key())) {
+            if (HELD.containsKey(keyOf(real, inode))) {
                 return "this process";
             }
-            Inode present = Inode.ifThere(place.lockFile());
+            Inode present = Inode.ifThere(lockFile);
             if (present == null || isHeld(present) || LockFile.isKept(present)) {
                 return null;
             }
-            Holder holder = Holder.parse(Files.readString(place.lockFile()));
+            Holder holder = Holder.parse(Files.readString(lockFile));
             return holder != null
-                            && !holder.isElsewhere(place.inode)
+                            && !holder.isElsewhere(inode)
                             && holder.isAnotherThatRuns(ProcessTable.SYSTEM, present)
                     ? holder.words()
                     : null;
+        }
+    }
+
+    /** Tells the lock of a directory, if this process holds it, that it was renamed. */
+    static void movedTo(Path directory) throws IOException {
+        Path real = directory.toRealPath();
+        Object key = keyOf(real, Inode.of(real));
+        synchronized (HELD) {
+            DirectoryLock held = HELD.get(key);
+            if (held != null) {
+                held.lease.movedTo(real);
+            }
         }
     }
 
@@ -265,6 +353,10 @@ final class DirectoryLock {
     void check() throws IOException {
         long now = System.nanoTime();
         heldNanos = now - LATELY_NANOS;
+        if (lease.isLost() && inode != null && inode.isAt(directory)) {
+            String lessee = lessee(directory, inode);
+            throw lost(lessee == null ? "its lease was deleted" : "it was opened by " + lessee);
+        }
         String present = file.text();
         if (!present.equals(line)) {
             throw lost(Holder.parse(present));
@@ -273,6 +365,11 @@ final class DirectoryLock {
             throw lost(successor());
         }
         heldNanos = now;
+    }
+
+    /** See {@link Directory#takeover}. */
+    @Nullable Takeover takeover() {
+        return takeover;
     }
 
     /** Returns whether {@link #check} may be called on any thread, not only on engine threads. */
@@ -319,20 +416,24 @@ final class DirectoryLock {
     }
 
     private IOException lost(@Nullable Holder holder) {
+        return lost(
+                holder == null
+                        ? "its LOCK file was deleted or replaced while the store was open"
+                        : "it was opened by " + holder.words());
+    }
+
+    private IOException lost(String reason) {
         return new IOException(
-                "this process no longer owns the store in "
-                        + directory
-                        + ": "
-                        + (holder == null
-                                ? "its LOCK file was deleted or replaced while the store was open"
-                                : "it was opened by " + holder.words()));
+                "this process no longer owns the store in " + directory + ": " + reason);
     }
 
     /** Releases the lock. Must be called only once. */
     void release() throws IOException {
         synchronized (HELD) {
-            try (file) {
-                if (file.text().equals(line)) {
+            try (file;
+                    lease) {
+                // After a takeover, this machine's cache may still have the old line.
+                if (!lease.isLost() && file.text().equals(line)) {
                     file.write(""); // leave no stale holder in the file
                 }
             } finally {

@@ -59,6 +59,7 @@ final class DiskDirectory implements Directory {
     private final @Nullable Inode inode;
 
     private final Set<OpenOption> options;
+    private final Mounts mounts;
 
     private volatile @Nullable DirectoryLock lock;
 
@@ -71,11 +72,12 @@ final class DiskDirectory implements Directory {
     /**
      * @param path an existing directory
      */
-    DiskDirectory(Path path) throws IOException {
-        this(path, OPEN);
+    DiskDirectory(Path path, Mounts mounts) throws IOException {
+        this(path, OPEN, mounts);
     }
 
-    private DiskDirectory(Path path, Set<OpenOption> options) throws IOException {
+    private DiskDirectory(Path path, Set<OpenOption> options, Mounts mounts) throws IOException {
+        this.mounts = mounts;
         this.path = path;
         this.options = options;
         this.inode = Inode.of(path);
@@ -83,7 +85,8 @@ final class DiskDirectory implements Directory {
 
     /** Returns a directory whose files are opened for reading. */
     static Directory forReading(Path path) throws IOException {
-        return new ReadOnlyDirectory(new DiskDirectory(path, Set.of(StandardOpenOption.READ)));
+        return new ReadOnlyDirectory(
+                new DiskDirectory(path, Set.of(StandardOpenOption.READ), Mounts.SYSTEM));
     }
 
     @Override
@@ -125,6 +128,7 @@ final class DiskDirectory implements Directory {
         return name.equals(LOCK_FILE)
                 || name.equals(DirectoryLock.UNFINISHED)
                 || name.equals(RangeLocks.NAME)
+                || name.startsWith(LeaseFile.PREFIX)
                 || name.endsWith(BusyFiles.SUFFIX);
     }
 
@@ -288,7 +292,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void lock() throws IOException {
-        lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path));
+        lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path, mounts));
         if (inode == null) {
             BusyFiles.adopt(path);
         }
@@ -297,6 +301,12 @@ final class DiskDirectory implements Directory {
         } catch (IOException e) {
             // A full disk. Readers create the file themselves, and find the writer's name in LOCK.
         }
+    }
+
+    @Override
+    public @Nullable Takeover takeover() {
+        DirectoryLock held = lock;
+        return held == null ? null : held.takeover();
     }
 
     @Override

@@ -222,7 +222,11 @@ final class DiskFile implements StoreFile {
             throw new IllegalArgumentException(
                     name + " has " + size + " bytes, cannot map " + bytes);
         }
-        return channel.map(writable ? MapMode.READ_WRITE : MapMode.READ_ONLY, 0, bytes, arena);
+        try {
+            return channel.map(writable ? MapMode.READ_WRITE : MapMode.READ_ONLY, 0, bytes, arena);
+        } catch (IOException e) {
+            throw FileFailure.ofMap(identity == null ? name : identity.path().toString(), e);
+        }
     }
 
     @Override

@@ -24,6 +24,16 @@ import org.jspecify.annotations.Nullable;
 /** The operating system's file system, accessed through {@link FileChannel}. */
 public final class DiskFileSystem implements FileSystem {
 
+    private final Mounts mounts;
+
+    public DiskFileSystem() {
+        this(Mounts.SYSTEM);
+    }
+
+    DiskFileSystem(Mounts mounts) {
+        this.mounts = mounts;
+    }
+
     /** {@inheritDoc} */
     @Override
     public Directory openDirectory(Path path) throws IOException {
@@ -36,14 +46,14 @@ public final class DiskFileSystem implements FileSystem {
         return FileFailure.explained(path, () -> openOrCreate(path, like));
     }
 
-    private static Directory openOrCreate(Path path, @Nullable Directory like) throws IOException {
+    private Directory openOrCreate(Path path, @Nullable Directory like) throws IOException {
         refuseDangling(path.toAbsolutePath());
         Path real = resolve(path.toAbsolutePath());
         createDirectories(real, like == null ? null : Inode.of(like.path()));
         if (!Files.isDirectory(real)) {
             throw new FileSystemException(path.toString(), null, "this is a file, not a directory");
         }
-        return new DiskDirectory(real);
+        return new DiskDirectory(real, mounts);
     }
 
     @Override
@@ -84,6 +94,7 @@ public final class DiskFileSystem implements FileSystem {
     @Override
     public void renameDirectory(Path from, Path to) throws IOException {
         FileFailure.explained(from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+        DirectoryLock.movedTo(to);
         syncLink(to);
     }
 
@@ -98,6 +109,9 @@ public final class DiskFileSystem implements FileSystem {
             Files.deleteIfExists(path.resolve(Directory.LOCK_FILE));
             Files.deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
             Files.deleteIfExists(path.resolve(RangeLocks.NAME));
+            for (Path lease : LeaseFile.list(path)) {
+                Files.deleteIfExists(lease);
+            }
             BusyFiles.moveToParent(path);
             Files.delete(path);
         }

@@ -20,6 +20,16 @@ public final class FileFailure {
         T run() throws IOException;
     }
 
+    /** The file system cannot map a file. That says nothing about the file's content. */
+    static final class Unmappable extends FileSystemException {
+
+        private static final long serialVersionUID = 1L;
+
+        private Unmappable(String file, String reason) {
+            super(file, null, reason);
+        }
+    }
+
     private FileFailure() {}
 
     /** Returns whether a failure means only that a file does not exist. */
@@ -77,6 +87,38 @@ public final class FileFailure {
         }
         String help = help(failure);
         return help == null ? failure : caused(failure, new FileSystemException(file, other, help));
+    }
+
+    /** Explains the failure of a call that locks an open file. */
+    static IOException ofLock(Path file, IOException failure) {
+        String help =
+                "the file system cannot lock files ("
+                        + failure.getMessage()
+                        + "); use a directory on a local disk, or on NFS"
+                        + " start the lock service or mount with the option nolock";
+        return isRefusal(failure)
+                ? caused(failure, new FileSystemException(file.toString(), null, help))
+                : failure;
+    }
+
+    /** Explains the failure of a call that maps an open file. */
+    static IOException ofMap(String file, IOException failure) {
+        String help =
+                "the file system cannot map this file into memory ("
+                        + failure.getMessage()
+                        + "); LogKV needs mmap, so use a directory on a local disk, not a folder shared"
+                        + " with a virtual machine or a FUSE mount with direct_io";
+        return isRefusal(failure) ? caused(failure, new Unmappable(file, help)) : failure;
+    }
+
+    /**
+     * Returns whether the system has refused a call for another reason than a lack of memory or
+     * space. The error differs between file systems, and its text is localized.
+     */
+    private static boolean isRefusal(IOException failure) {
+        return failure.getClass() == IOException.class
+                && !(failure.getCause() instanceof OutOfMemoryError)
+                && !FullDevice.isReasonOf(failure);
     }
 
     private static String missing(String file) {

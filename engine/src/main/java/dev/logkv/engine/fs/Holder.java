@@ -127,6 +127,19 @@ record Holder(
     }
 
     /**
+     * Returns whether this holder has used the same kernel and the same mounted file system as
+     * {@code here}, so that its OS locks are visible, whatever its container or host name.
+     */
+    boolean isOnThisMount(Inode here) {
+        String own = Present.HOLDER.mark;
+        return mark != null
+                && own != null
+                && mark.startsWith(own.substring(0, own.indexOf(',') + 1))
+                && directory != null
+                && directory.startsWith(here.device() + ":");
+    }
+
+    /**
      * Returns whether this holder is a running process other than the current one. Returns false
      * for a process on another machine or in another PID namespace, which cannot be observed.
      *

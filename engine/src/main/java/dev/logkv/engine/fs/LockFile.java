@@ -59,6 +59,7 @@ final class LockFile implements AutoCloseable {
     /** Null if the file system has no inodes. */
     private final @Nullable Inode inode;
 
+    private final Path path;
     private final Object key;
 
     private LockFile(
@@ -69,6 +70,7 @@ final class LockFile implements AutoCloseable {
         this.channel = channel;
         this.reader = reader;
         this.inode = inode;
+        this.path = path;
         this.key = key(inode, path);
     }
 
@@ -126,6 +128,8 @@ final class LockFile implements AutoCloseable {
         } catch (OverlappingFileLockException e) {
             KEPT.put(key, this);
             return Taken.BY_THIS_PROCESS;
+        } catch (IOException e) {
+            throw FileFailure.ofLock(path, e);
         }
     }
 
@@ -155,6 +159,11 @@ final class LockFile implements AutoCloseable {
         while (text.hasRemaining()) {
             channel.write(text, text.position());
         }
+    }
+
+    /** Sends the content to the server of a network file system. */
+    void publish() throws IOException {
+        channel.force(false);
     }
 
     /** Closes the file and so releases its lock, unless it is in {@link #KEPT}. */

@@ -127,6 +127,11 @@ public record QuotaDirectory(Directory directory, Quota quota) implements Direct
     }
 
     @Override
+    public @Nullable Takeover takeover() {
+        return directory.takeover();
+    }
+
+    @Override
     public void share() throws IOException {
         directory.share();
     }

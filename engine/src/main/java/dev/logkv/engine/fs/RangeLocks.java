@@ -105,6 +105,8 @@ final class RangeLocks {
             }
             try {
                 return file.grant(path, range, mode);
+            } catch (IOException e) {
+                throw FileFailure.ofLock(path, e);
             } finally {
                 closeUnused();
             }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.fs;
 
+import dev.logkv.LogKVException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -73,7 +74,12 @@ final class SalvageFile implements StoreFile {
             throw refusal();
         }
         if (!isSearched || isReadable(bytes)) {
-            return file.map(bytes, false, arena);
+            try {
+                return file.map(bytes, false, arena);
+            } catch (FileFailure.Unmappable e) {
+                // Unchecked, or a repair would give up an intact file as unreadable.
+                throw new LogKVException.Io(String.valueOf(e.getMessage()), e);
+            }
         }
         MemorySegment copy = arena.allocate(bytes, PAGE_BYTES);
         readPages(0, copy);

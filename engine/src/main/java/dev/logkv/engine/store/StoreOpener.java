@@ -212,6 +212,7 @@ public final class StoreOpener {
                         "cannot create a store in " + path + ": " + other.get(), null);
             }
             directory.lock();
+            warnOfTakeover(directory);
             FileNames.settle(directory);
             StoredManifest.forgetFinishedRestore(directory);
             if (options.diskBytesMax() != 0) {
@@ -231,6 +232,16 @@ public final class StoreOpener {
         } catch (Throwable failure) {
             Cleanup.after(failure, directory::close);
             throw failure;
+        }
+    }
+
+    private void warnOfTakeover(Directory directory) {
+        Directory.Takeover takeover = directory.takeover();
+        if (takeover != null) {
+            events.warn(
+                    "%s has not closed the store; this process takes it over. Stop that process if"
+                            + " it is still running",
+                    directory.path() + ": " + takeover.holder());
         }
     }
 

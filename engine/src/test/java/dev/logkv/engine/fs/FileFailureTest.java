@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKVException;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -57,6 +58,26 @@ class FileFailureTest {
                     .hasMessage("/data/LOCK: No space left on device; free some disk space")
                     .matches(FullDevice::isReasonOf)
                     .hasCause(failure);
+        }
+    }
+
+    @Test
+    void ofMapAndOfLock_fileSystemRefuses_nameTheCauseAndAWayOut() {
+        assertThat(FileFailure.ofMap("/data/1.log", new IOException("No such device")))
+                .isInstanceOf(FileFailure.Unmappable.class)
+                .hasMessageContainingAll("/data/1.log", "No such device", "mmap", "local disk");
+        assertThat(FileFailure.ofLock(PATH, new IOException("No locks available")))
+                .hasMessageContainingAll("/data/LOCK", "cannot lock files", "local disk");
+    }
+
+    @Test
+    void ofMap_anotherCause_doesNotBlameTheFileSystem() {
+        for (IOException failure :
+                List.of(
+                        new IOException("Map failed", new OutOfMemoryError()),
+                        new IOException("No space left on device"),
+                        new ClosedChannelException())) {
+            assertThat(FileFailure.ofMap("/data/1.log", failure)).isSameAs(failure);
         }
     }
 

@@ -12,7 +12,9 @@ import java.util.Locale;
 
 /**
  * Replaces hard-linked log segments, as left by {@code cp -al}, with private copies. Recovery and
- * appends modify segments in place, which would also change the other store.
+ * appends modify segments in place, which would also change the other store. After a {@linkplain
+ * Directory#takeover takeover} it replaces all segments, so that what the previous writer still
+ * appends through its mappings reaches only deleted files.
  *
  * <p>A copy is fsynced before it is renamed, and the rename is durable before any write. A crash in
  * between leaves either file, with the same bytes, and the next open finishes the job. Tables,
@@ -35,7 +37,7 @@ final class LinkedSegments {
     }
 
     /**
-     * Replaces each segment that has more than one hard link with a copy.
+     * Replaces each segment that another store or machine may write to with a copy.
      *
      * @param numbers all segment numbers of the log, oldest first
      * @throws LogKVException.OutOfSpace if there is no room for a copy; that segment is unchanged
@@ -48,12 +50,17 @@ final class LinkedSegments {
 
     private void separate(long number) throws IOException {
         String name = SegmentFiles.name(number);
-        if (directory.links(name) == 1) {
+        boolean isLinked = directory.links(name) > 1;
+        Directory.Takeover takeover = directory.takeover();
+        if (!isLinked && (takeover == null || !takeover.isShared())) {
             return;
         }
         String unfinished = SegmentFiles.unfinishedName(number);
         directory.deleteIfPresent(unfinished);
         try (StoreFile linked = directory.open(name)) {
+            if (!isLinked && directory.freeBytes() < 2 * linked.size()) {
+                return; // the previous writer has probably died, and a full store must open
+            }
             checkSpace(linked);
             copy(linked, unfinished);
         }

@@ -1,0 +1,245 @@
+package dev.logkv.engine.fs;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.logkv.LogKVException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Excludes writers on other machines, which need not see this machine's OS locks. Thread-safe.
+ *
+ * <p>On a file system that is not known to be local, the holder of a {@link DirectoryLock} keeps a
+ * {@link LeaseFile} and rewrites it every second. An opener watches the leases of other machines.
+ * It is refused if one changes, and otherwise deletes them. A holder that was only paused finds its
+ * file gone at its next check. So time decides only when to take over, and no clocks are compared
+ * to decide who may write. On a local file system there is neither a file nor a thread.
+ *
+ * <p>Each holder has a file of its own, for two reasons. A late renewal cannot overwrite what the
+ * successor has written. And the file can be opened anew for each access, which makes the client of
+ * a network file system ask its server; doing that with the lock file would drop the OS lock.
+ */
+final class Lease implements AutoCloseable {
+
+    private static final long RENEWAL_NANOS = 1_000_000_000;
+
+    private static final long POLL_NANOS = RENEWAL_NANOS / 4;
+
+    /** Ten seconds, which outlasts most pauses of a JVM. Shared between releases: never lower. */
+    static final int POLLS = 40;
+
+    /** The leases of one process stop within this time of each other when it dies. */
+    private static final Duration STOP_SPREAD = Duration.ofSeconds(2);
+
+    /** The last lease that was watched in vain, so that a process's stores need one wait in all. */
+    private static volatile @Nullable LeaseFile lastSilent;
+
+    private final @Nullable Inode inode;
+    private final boolean isShared;
+
+    /** The leases of other machines that are no longer renewed. */
+    private final List<LeaseFile> silent;
+
+    private final String name = LeaseFile.PREFIX + UUID.randomUUID();
+
+    private volatile Path directory;
+
+    /** The renewing thread; null unless the file was created. Written under this monitor. */
+    private volatile @Nullable Thread renewer;
+
+    /** Guarded by this. */
+    private long renewals;
+
+    private Lease(Path directory, @Nullable Inode inode, boolean isShared, List<LeaseFile> silent) {
+        this.directory = directory;
+        this.inode = inode;
+        this.isShared = isShared;
+        this.silent = silent;
+    }
+
+    /**
+     * Waits until no other machine renews a lease, and returns one that is not yet claimed.
+     *
+     * @param given the directory as the caller has named it
+     * @param inode null on Windows, whose network file systems share locks
+     * @throws LogKVException.Locked if another machine has the directory
+     */
+    static Lease await(Path given, Path directory, @Nullable Inode inode, Mounts mounts)
+            throws IOException {
+        if (inode == null) {
+            return new Lease(directory, null, false, List.of());
+        }
+        boolean isShared = !mounts.isLocal(directory);
+        List<LeaseFile> found = LeaseFile.foreign(directory, inode);
+        List<LeaseFile> watched = new ArrayList<>(found);
+        // A local directory may be exported, but its modification times are then this machine's.
+        watched.removeIf(lease -> (!isShared && !lease.isRecent()) || hasStoppedWithLast(lease));
+        for (int poll = 0; poll < POLLS && !watched.isEmpty(); poll++) {
+            mounts.pause(POLL_NANOS);
+            for (LeaseFile before : List.copyOf(watched)) {
+                LeaseFile now = LeaseFile.read(before.path());
+                if (now == null) {
+                    watched.remove(before);
+                    found.remove(before);
+                } else if (!now.text().equals(before.text())) {
+                    throw new LogKVException.Locked(given, "by " + now.words());
+                }
+            }
+        }
+        if (!watched.isEmpty()) {
+            lastSilent = watched.getFirst();
+        }
+        return new Lease(directory, inode, isShared, found);
+    }
+
+    private static boolean hasStoppedWithLast(LeaseFile lease) {
+        LeaseFile last = lastSilent;
+        return last != null
+                && lease.holder() != null
+                && lease.words().equals(last.words())
+                && lease.inode().device() == last.inode().device()
+                && Duration.between(lease.renewed(), last.renewed()).abs().compareTo(STOP_SPREAD)
+                        < 0;
+    }
+
+    /**
+     * Creates this lease and deletes all others. The caller must hold the OS lock. Of two machines
+     * that claim at once, at least one sees the other's file.
+     *
+     * @return false, having changed nothing, if another machine has come since {@link #await}
+     */
+    synchronized boolean claim() throws IOException {
+        if (inode == null) {
+            return true;
+        }
+        if (isShared && renewer == null) {
+            create(inode);
+        }
+        List<Path> others = LeaseFile.list(directory);
+        others.remove(file());
+        for (Path other : others) {
+            if (isRival(other, inode)) {
+                close();
+                return false;
+            }
+        }
+        for (Path other : others) {
+            Files.deleteIfExists(other);
+        }
+        return true;
+    }
+
+    private void create(Inode owner) throws IOException {
+        try {
+            Files.createFile(file(), DiskFileSystem.ownerOnly(directory, "rw-------"));
+        } catch (IOException e) {
+            if (FullDevice.isReasonOf(e)) {
+                return; // the store must open, so that space can be freed
+            }
+            throw e;
+        }
+        Thread thread =
+                Thread.ofPlatform()
+                        .name("logkv-lease")
+                        .daemon()
+                        .inheritInheritableThreadLocals(false)
+                        .unstarted(this::keepRenewing);
+        renewer = thread;
+        owner.own(file());
+        renew();
+        thread.start();
+    }
+
+    private boolean isRival(Path path, Inode here) throws IOException {
+        if (silent.stream().anyMatch(lease -> lease.path().equals(path))) {
+            return false;
+        }
+        LeaseFile lease = LeaseFile.read(path);
+        return lease != null && lease.isForeign(here);
+    }
+
+    /** The thread is the lease's own, so that no busy pool and no other mount can delay it. */
+    private void keepRenewing() {
+        while (Thread.currentThread().equals(renewer)) {
+            LockSupport.parkNanos(RENEWAL_NANOS);
+            var _ = Thread.interrupted(); // or it would close the channel
+            renew();
+        }
+    }
+
+    /** Rewrites the file, but never creates it: a lease that was taken stays lost. */
+    synchronized void renew() {
+        if (renewer == null) {
+            return;
+        }
+        try (FileChannel channel = FileChannel.open(file(), WRITE, NOFOLLOW_LINKS)) {
+            ByteBuffer text =
+                    StandardCharsets.UTF_8.encode(
+                            LeaseFile.text(++renewals, Holder.current(inode)));
+            while (text.hasRemaining()) {
+                channel.write(text, text.position());
+            }
+            channel.force(false);
+        } catch (IOException | OutOfMemoryError e) {
+            // The next renewal may succeed. If a machine takes over before that, isLost shows it.
+        }
+    }
+
+    /** Returns whether another process has deleted the file. Any thread may call this. */
+    boolean isLost() {
+        if (renewer == null) {
+            return false;
+        }
+        try {
+            FileChannel.open(file(), READ, NOFOLLOW_LINKS).close();
+            return false;
+        } catch (NoSuchFileException e) {
+            return true;
+        } catch (IOException e) {
+            return Files.notExists(file()); // perhaps cached, but it needs no descriptor
+        }
+    }
+
+    /** Returns whether another machine may mount the directory. */
+    boolean isShared() {
+        return isShared;
+    }
+
+    /** Describes the process on another machine whose lease was not renewed, or returns null. */
+    @Nullable String predecessor() {
+        return silent.isEmpty() ? null : silent.getFirst().words();
+    }
+
+    /** Follows the directory to its new path. */
+    void movedTo(Path path) {
+        directory = path;
+    }
+
+    private Path file() {
+        return directory.resolve(name);
+    }
+
+    /** Ends the renewals and deletes the file. Idempotent. */
+    @Override
+    public synchronized void close() throws IOException {
+        Thread thread = renewer;
+        if (thread != null) {
+            renewer = null;
+            LockSupport.unpark(thread);
+            Files.deleteIfExists(file());
+        }
+    }
+}
