@@ -16,6 +16,7 @@ final class RevocableCursor implements AutoCloseable {
     /** The heap overhead per copied entry: two array headers, a record and a slot in the queue. */
     private static final int ENTRY_BYTES = 64;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared or shared
     private record Entry(byte[] key, byte[] value) {}
 
     private final Cursor cursor;
@@ -51,7 +52,6 @@ final class RevocableCursor implements AutoCloseable {
         if (current != null) {
             return current.key();
         }
-        isAtEntry = false;
         isAtEntry = isPinning && cursor.next();
         return isAtEntry ? cursor.key() : null;
     }
