@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>When a write returns, it is visible to every later read, and as durable as its {@link
  * Durability} specifies. Methods without that parameter use the store's {@linkplain
  * Options.Builder#durability default durability}. If a write throws {@link LogKVException.Io}, it
- * may or may not be present when the store is reopened, but never in part. After a {@link
- * StackOverflowError}, a write may still become visible. Any other exception means that nothing was
- * written.
+ * may or may not be present when the store is reopened, but never in part. After an {@link
+ * OutOfMemoryError}, a write may have taken effect, and the next read shows whether it has. After a
+ * {@link StackOverflowError}, a write may still become visible. Any other exception means that
+ * nothing was written.
  */
 public interface Bucket {
 

@@ -424,7 +424,8 @@ public record Options(
          *
          * <p>Only a hung disk needs more than the default. Use a shorter timeout to shed load
          * instead of waiting. The same limit applies to a write that waits for space on a full
-         * disk; see {@link #freeSpaceFloor}.
+         * disk; see {@link #freeSpaceFloor}. It also ends any call that waits for background work
+         * which cannot run for lack of memory or threads.
          */
         public Builder stallTimeout(Duration stallTimeout) {
             this.stallTimeout = stallTimeout;

@@ -51,7 +51,8 @@ public interface Transaction extends Batch, AutoCloseable {
 
         /**
          * Reads and writes through the transaction. It may run several times, so it should have no
-         * other side effects.
+         * other side effects. With {@link Durability#SYNC}, a later run may read writes that are
+         * not durable yet; its result is returned only once they are.
          *
          * @return the value for {@link LogKV#transact} to return
          * @throws X to roll back; nothing is written, and the exception propagates unchanged

@@ -468,8 +468,13 @@ final class BackupFollower implements AutoCloseable {
     private void closeTail() throws IOException {
         LogTail open = tail;
         tail = null;
-        if (open != null) {
-            open.close();
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (OutOfMemoryError e) {
+            tail = open; // for the resume that follows every failure
+            throw e;
         }
     }
 

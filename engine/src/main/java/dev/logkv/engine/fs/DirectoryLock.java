@@ -427,17 +427,27 @@ final class DirectoryLock {
                 "this process no longer owns the store in " + directory + ": " + reason);
     }
 
-    /** Releases the lock. Must be called only once. */
+    /**
+     * Releases the lock. Call it again after an {@link OutOfMemoryError}, and otherwise only once.
+     */
     void release() throws IOException {
         synchronized (HELD) {
-            try (file;
-                    lease) {
+            IOException failure = null;
+            try {
                 // After a takeover, this machine's cache may still have the old line.
                 if (!lease.isLost() && file.text().equals(line)) {
                     file.write(""); // leave no stale holder in the file
                 }
+            } catch (IOException e) {
+                failure = e;
+            }
+            try (file;
+                    lease) {
+                if (failure != null) {
+                    throw failure;
+                }
             } finally {
-                HELD.remove(key);
+                HELD.remove(key, this);
             }
         }
     }

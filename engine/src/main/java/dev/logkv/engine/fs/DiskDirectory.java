@@ -363,16 +363,26 @@ final class DiskDirectory implements Directory {
     @Override
     public synchronized void close() throws IOException {
         BusyFiles.sweep();
-        DirectoryLock held = lock;
-        lock = null;
         try (NamedLock _ = readers;
                 NamedLock _ = writer) {
             readers = null;
             writer = null;
         } finally {
+            release();
+        }
+    }
+
+    /** Keeps the lock if no memory is left to release it, so that the next call can. */
+    private void release() throws IOException {
+        DirectoryLock held = lock;
+        lock = null;
+        try {
             if (held != null) {
                 held.release();
             }
+        } catch (OutOfMemoryError e) {
+            lock = held;
+            throw e;
         }
     }
 

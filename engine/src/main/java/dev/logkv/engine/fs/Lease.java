@@ -176,7 +176,11 @@ final class Lease implements AutoCloseable {
         while (Thread.currentThread().equals(renewer)) {
             LockSupport.parkNanos(RENEWAL_NANOS);
             var _ = Thread.interrupted(); // or it would close the channel
-            renew();
+            try {
+                renew();
+            } catch (RuntimeException | VirtualMachineError e) {
+                // A shortage of memory, in one of its wrappers. The next renewal may succeed.
+            }
         }
     }
 
@@ -193,7 +197,7 @@ final class Lease implements AutoCloseable {
                 channel.write(text, text.position());
             }
             channel.force(false);
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException e) {
             // The next renewal may succeed. If a machine takes over before that, isLost shows it.
         }
     }

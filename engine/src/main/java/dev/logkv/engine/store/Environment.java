@@ -4,6 +4,7 @@ import dev.logkv.Options;
 import dev.logkv.engine.cache.ReadResources;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
+import dev.logkv.engine.task.Preloader;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import java.security.SecureRandom;
@@ -47,6 +48,7 @@ public record Environment(
      */
     public static Environment real(FileSystem fileSystem, String name, Options options) {
         StoreResources shared = StoreResources.of(options.resources());
+        Preloader.start(shared.threads());
         return new Environment(
                 fileSystem,
                 new ThreadScheduler(

@@ -49,6 +49,8 @@ final class StoreFeed implements ChangeFeed {
     /** The interval at which an unnamed feed saves its position in its hold. */
     private static final long MOVED_MILLIS = 600_000;
 
+    private static final List<String> NO_BUCKETS = List.of();
+
     private final StoreParts parts;
     private final @Nullable StoreReader storeReader;
     private final FeedReader reader;
@@ -63,7 +65,7 @@ final class StoreFeed implements ChangeFeed {
     private final Queue<FeedReader.Found> ahead = Queues.failureAtomic();
 
     /** Buckets created since {@link #next} last returned. */
-    private List<String> pending = List.of();
+    private List<String> pending = NO_BUCKETS;
 
     private List<String> created = List.of();
 
@@ -135,7 +137,7 @@ final class StoreFeed implements ChangeFeed {
 
     private synchronized @Nullable ChangeBatch deliver(@Nullable ChangeBatch batch) {
         created = pending;
-        pending = List.of();
+        pending = NO_BUCKETS;
         return batch;
     }
 

@@ -281,8 +281,7 @@ class LeaseTest {
 
     private LogKV open() {
         Options options = Options.builder().segmentBytes(1 << 20).build();
-        return StoreOpener.open(
-                Environment.real(disk, "store", options.resources()), store, options);
+        return StoreOpener.open(Environment.real(disk, "store", options), store, options);
     }
 
     @Test

@@ -1,0 +1,93 @@
+package dev.logkv.engine.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ConstantDescs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the list of {@link Preloader}, or with {@code -Dlogkv.manual.update=true} rewrites it. */
+final class PreloaderTest {
+
+    private static final Path LIST =
+            Path.of("src/main/resources/dev/logkv/engine/task", Preloader.LIST);
+
+    /** The classes that an open store does not need, or that take too long. */
+    private static final Pattern OMITTED =
+            Pattern.compile("\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded");
+
+    /**
+     * The shortage test itself, and JDK classes that a small program first meets in a flush or a
+     * read.
+     */
+    private static final List<String> OTHERS =
+            List.of(
+                    OutOfMemory.class.getName(),
+                    "java.lang.ScopedValue$Cache",
+                    "java.lang.ScopedValue$Snapshot",
+                    "java.lang.System$Logger$Level",
+                    "java.util.Collections$ReverseComparator",
+                    "java.util.Collections$ReverseComparator2",
+                    "java.util.Formatter",
+                    "java.util.OptionalInt",
+                    "java.util.SplittableRandom",
+                    "java.util.TreeSet",
+                    "java.util.stream.Collectors",
+                    "java.util.stream.WhileOps",
+                    "jdk.internal.foreign.ConfinedSession",
+                    "jdk.internal.foreign.SegmentBulkOperations");
+
+    @Test
+    void list_hasEveryClassWhoseInitializerAllocates() throws Exception {
+        Path classes =
+                Path.of(
+                        Preloader.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI());
+        List<String> names = new ArrayList<>(OTHERS);
+        try (Stream<Path> files = Files.walk(classes)) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+                ClassModel type = ClassFile.of().parse(file);
+                String name = type.thisClass().asInternalName().replace('/', '.');
+                if (hasAllocatingInitializer(type) && !OMITTED.matcher(name).find()) {
+                    names.add(name);
+                }
+            }
+        }
+        names.sort(null);
+        if (Boolean.getBoolean("logkv.manual.update")) {
+            Files.writeString(LIST, String.join("\n", names) + "\n");
+        }
+
+        assertThat(Files.readAllLines(LIST))
+                .as("run ./dev test PreloaderTest -Dlogkv.manual.update=true")
+                .containsExactlyElementsOf(names);
+    }
+
+    private static boolean hasAllocatingInitializer(ClassModel type) {
+        return type.methods().stream()
+                .filter(method -> method.methodName().equalsString(ConstantDescs.CLASS_INIT_NAME))
+                .flatMap(method -> method.code().orElseThrow().elementStream())
+                .anyMatch(PreloaderTest::mayAllocate);
+    }
+
+    private static boolean mayAllocate(CodeElement element) {
+        return switch (element) {
+            case InvokeInstruction call -> !call.name().equalsString("desiredAssertionStatus");
+            case Instruction other -> other.opcode().name().matches(".*NEW.*|INVOKEDYNAMIC");
+            default -> false;
+        };
+    }
+}
