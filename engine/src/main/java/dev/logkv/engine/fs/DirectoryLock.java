@@ -422,6 +422,13 @@ final class DirectoryLock {
                         : "it was opened by " + holder.words());
     }
 
+    private boolean isTakenOver() throws IOException {
+        return lease.isLost()
+                && inode != null
+                && inode.isAt(directory)
+                && !LeaseFile.foreign(directory, inode).isEmpty();
+    }
+
     private IOException lost(String reason) {
         return new IOException(
                 "this process no longer owns the store in " + directory + ": " + reason);
@@ -435,7 +442,7 @@ final class DirectoryLock {
             IOException failure = null;
             try {
                 // After a takeover, this machine's cache may still have the old line.
-                if (!lease.isLost() && file.text().equals(line)) {
+                if (!isTakenOver() && file.text().equals(line)) {
                     file.write(""); // leave no stale holder in the file
                 }
             } catch (IOException e) {

@@ -57,11 +57,13 @@ final class Lease implements AutoCloseable {
 
     private volatile Path directory;
 
-    /** The renewing thread; null unless the file was created. Written under this monitor. */
+    /** The renewing thread; null unless the lease is claimed. Written under this monitor. */
     private volatile @Nullable Thread renewer;
 
     /** Guarded by this. */
     private long renewals;
+
+    private volatile boolean isCreated;
 
     private Lease(Path directory, @Nullable Inode inode, boolean isShared, List<LeaseFile> silent) {
         this.directory = directory;
@@ -143,14 +145,7 @@ final class Lease implements AutoCloseable {
     }
 
     private void create(Inode owner) throws IOException {
-        try {
-            Files.createFile(file(), DiskFileSystem.ownerOnly(directory, "rw-------"));
-        } catch (IOException e) {
-            if (FullDevice.isReasonOf(e)) {
-                return; // the store must open, so that space can be freed
-            }
-            throw e;
-        }
+        createFile(owner);
         Thread thread =
                 Thread.ofPlatform()
                         .name("logkv-lease")
@@ -158,9 +153,21 @@ final class Lease implements AutoCloseable {
                         .inheritInheritableThreadLocals(false)
                         .unstarted(this::keepRenewing);
         renewer = thread;
-        owner.own(file());
         renew();
         thread.start();
+    }
+
+    /** On a full disk the store must open, so that space can be freed. Renewals then try again. */
+    private void createFile(Inode owner) throws IOException {
+        try {
+            Files.createFile(file(), DiskFileSystem.ownerOnly(directory, "rw-------"));
+            isCreated = true;
+            owner.own(file());
+        } catch (IOException e) {
+            if (!FullDevice.isReasonOf(e)) {
+                throw e;
+            }
+        }
     }
 
     private boolean isRival(Path path, Inode here) throws IOException {
@@ -184,12 +191,12 @@ final class Lease implements AutoCloseable {
         }
     }
 
-    /** Rewrites the file, but never creates it: a lease that was taken stays lost. */
+    /** Rewrites the file, but never creates it again: a lease that was taken stays lost. */
     synchronized void renew() {
         if (renewer == null) {
             return;
         }
-        try (FileChannel channel = FileChannel.open(file(), WRITE, NOFOLLOW_LINKS)) {
+        try (FileChannel channel = openFile()) {
             ByteBuffer text =
                     StandardCharsets.UTF_8.encode(
                             LeaseFile.text(++renewals, Holder.current(inode)));
@@ -202,9 +209,16 @@ final class Lease implements AutoCloseable {
         }
     }
 
+    private FileChannel openFile() throws IOException {
+        if (!isCreated && inode != null) {
+            createFile(inode);
+        }
+        return FileChannel.open(file(), WRITE, NOFOLLOW_LINKS);
+    }
+
     /** Returns whether another process has deleted the file. Any thread may call this. */
     boolean isLost() {
-        if (renewer == null) {
+        if (renewer == null || !isCreated) {
             return false;
         }
         try {
@@ -242,6 +256,7 @@ final class Lease implements AutoCloseable {
         Thread thread = renewer;
         if (thread != null) {
             renewer = null;
+            isCreated = false;
             LockSupport.unpark(thread);
             Files.deleteIfExists(file());
         }

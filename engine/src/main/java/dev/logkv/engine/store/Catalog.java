@@ -53,6 +53,9 @@ final class Catalog {
 
     private volatile int count;
 
+    /** Whether a commit has failed that may have taken effect, so that the map must be reloaded. */
+    private volatile boolean isStale;
+
     /** Guarded by this. */
     private int nextId = CatalogLayout.FIRST_ID;
 
@@ -82,7 +85,7 @@ final class Catalog {
                     nextId = entry.id();
                 } else if (ids.add(entry.id())) {
                     String name = entry.name();
-                    StoreBucket known = find(name);
+                    StoreBucket known = bucketIn(byName.get(name));
                     stored.computeIfAbsent(name, _ -> new Slot()).bucket =
                             known != null && known.id() == entry.id()
                                     ? known
@@ -104,10 +107,13 @@ final class Catalog {
                     StoreBucket bucket = slot.bucket;
                     if (bucket != null && bucketIn(stored.get(name)) != bucket) {
                         bucket.dropped(parts.readPath().visibleSequence());
+                    } else if (bucket != null) {
+                        bucket.dropping(false);
                     }
                 });
         byName = stored;
         count = stored.size();
+        isStale = false;
     }
 
     private static LogKVException.Corruption malformed(String what) {
@@ -115,7 +121,15 @@ final class Catalog {
     }
 
     @Nullable StoreBucket find(String name) {
+        reloadIfStale();
         return bucketIn(byName.get(name));
+    }
+
+    private void reloadIfStale() {
+        if (isStale) {
+            parts.writePath().settleDoubt();
+            load();
+        }
     }
 
     private static @Nullable StoreBucket bucketIn(@Nullable Slot slot) {
@@ -124,15 +138,14 @@ final class Catalog {
 
     StoreBucket getOrCreate(String name) {
         StoreBucket existing = find(name);
-        return existing != null && !existing.isDropping() ? existing : create(name);
+        return existing != null ? existing : create(name);
     }
 
     private synchronized StoreBucket create(String name) {
         StoreBucket existing = find(name);
-        if (existing != null && !existing.isDropping()) {
+        if (existing != null) {
             return existing;
         }
-        drop(name); // completes a drop whose outcome is unknown
         int id = nextId;
         if (id == Integer.MAX_VALUE) {
             throw new IllegalStateException(
@@ -195,14 +208,14 @@ final class Catalog {
             bucket.dropped(sequence);
             return true;
         } catch (Throwable failure) {
-            // After a shortage the drop may take effect, and later writes would be lost.
-            bucket.dropping(OutOfMemory.caused(failure) || failure instanceof StackOverflowError);
+            bucket.dropping(isStale); // if it has taken effect, later writes would be lost
             throw failure;
         }
     }
 
     /** Returns the bucket names, sorted by their UTF-8 bytes. */
     List<String> names() {
+        reloadIfStale();
         List<String> names = new ArrayList<>(byName.keySet());
         names.removeIf(name -> find(name) == null);
         names.sort(
@@ -237,7 +250,13 @@ final class Catalog {
     }
 
     private long commit(BatchBuilder batch) {
-        return parts.groupCommit().write(batch.finish(), parts.options().durability());
+        try {
+            return parts.groupCommit().write(batch.finish(), parts.options().durability());
+        } catch (Throwable failure) {
+            isStale = true; // first: the test below may fail too
+            isStale = failure instanceof StackOverflowError || OutOfMemory.caused(failure);
+            throw failure;
+        }
     }
 
     private static byte[] encodeName(String name) {

@@ -113,10 +113,6 @@ class StoreBucket implements Bucket {
         this.dropping = dropping;
     }
 
-    boolean isDropping() {
-        return dropping;
-    }
-
     void dropped(long sequence) {
         droppedAt = sequence;
     }

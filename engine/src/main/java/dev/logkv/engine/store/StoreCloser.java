@@ -78,11 +78,6 @@ final class StoreCloser {
         return shrinker;
     }
 
-    /** Closes a store whose opening has failed, and leaves its log as it is. */
-    void close() {
-        close(false);
-    }
-
     /**
      * Closes the store. Waits for the event listener last and without a lock, because the listener
      * may also call close.
@@ -91,6 +86,7 @@ final class StoreCloser {
      */
     void close(boolean shrinks) {
         if (closed.isDone()) {
+            throwFailure(); // of a close that has ended in the background
             return;
         }
         Scheduler scheduler = parts.environment().scheduler();
@@ -115,9 +111,16 @@ final class StoreCloser {
         }
         try {
             closeOnce(false);
+            warnOfFailure();
             return Scheduler.DONE;
         } catch (Throwable t) {
             return RETRY_MILLIS;
+        }
+    }
+
+    private synchronized void warnOfFailure() {
+        if (failure != null) {
+            parts.events().warn("an error occurred while the store was closed: %s", failure);
         }
     }
 

@@ -142,19 +142,19 @@ public final class StoreOpener {
     }
 
     private LogKV open(Path directory) {
-        StoreParts parts;
+        FailedOpen undo = new FailedOpen(environment.scheduler());
         try {
-            parts = environment.scheduler().call("open", () -> openParts(directory));
-        } catch (IOException e) {
-            throw new LogKVException.Io("cannot open the store in " + directory + ": " + e, e);
-        } catch (Exception e) {
-            throw Faults.rethrow(e);
-        }
-        try {
-            return new Store(parts);
+            Store store =
+                    new Store(
+                            environment.scheduler().call("open", () -> openParts(directory, undo)));
+            undo.dismiss();
+            return store;
         } catch (Throwable failure) {
-            Cleanup.after(failure, new StoreCloser(parts, null, () -> {})::close);
-            throw failure;
+            undo.clean(failure);
+            throw failure instanceof IOException
+                    ? new LogKVException.Io(
+                            "cannot open the store in " + directory + ": " + failure, failure)
+                    : Faults.rethrow(failure);
         }
     }
 
@@ -168,9 +168,9 @@ public final class StoreOpener {
     /** Opens a store read-only in a directory of any file system. */
     public static LogKV openReadOnly(Environment environment, Path directory, Options options) {
         Events events = new Events(options.eventListener(), environment.scheduler());
-        StoreReader reader;
+        FailedOpen undo = new FailedOpen(environment.scheduler());
         try {
-            reader =
+            StoreReader reader =
                     environment
                             .scheduler()
                             .call(
@@ -178,59 +178,58 @@ public final class StoreOpener {
                                     () ->
                                             StoreReader.open(
                                                     environment, options, events, directory));
-        } catch (IOException e) {
+            undo.reader = reader;
+            undo.parts = reader.parts();
+            Store store = new Store(reader);
+            undo.dismiss();
+            return store;
+        } catch (Throwable failure) {
+            undo.clean(failure);
+            if (!(failure instanceof IOException e)) {
+                throw Faults.rethrow(failure);
+            }
             throw new LogKVException.Io(
                     FileFailure.isMissing(e)
                             ? "there is no store in " + directory
                             : "cannot read the store in " + directory + ": " + e,
                     e);
-        } catch (Exception e) {
-            throw Faults.rethrow(e);
         } finally {
             events.await();
         }
-        try {
-            return new Store(reader);
-        } catch (Throwable failure) {
-            Cleanup.after(failure, new StoreCloser(reader.parts(), reader, () -> {})::close);
-            throw failure;
-        }
     }
 
-    private StoreParts openParts(Path path) throws IOException {
+    private StoreParts openParts(Path path, FailedOpen undo) throws IOException {
         StoreAdmin.checkNotInterrupted(environment.fileSystem(), path);
         Directory directory = environment.fileSystem().openDirectory(path);
+        undo.directory = directory;
+        // Check before locking, because RocksDB's lock file has the same name as ours.
+        List<String> names = directory.list();
+        if (names.stream().noneMatch(name -> ManifestFiles.number(name).isPresent())) {
+            StoreAdmin.checkHasNoShards(environment.fileSystem(), path);
+        }
+        Optional<String> other = OtherDatabase.describe(names);
+        if (other.isPresent()) {
+            throw new LogKVException.Io(
+                    "cannot create a store in " + path + ": " + other.get(), null);
+        }
+        directory.lock();
+        warnOfTakeover(directory);
+        FileNames.settle(directory);
+        StoredManifest.forgetFinishedRestore(directory);
+        if (options.diskBytesMax() != 0) {
+            directory = QuotaDirectory.of(directory, options.diskBytesMax());
+        }
+        Manifest manifest = openManifest(directory);
+        Residency residency =
+                Residency.open(directory, environment.reads(), options.memoryBudget());
+        // Closes the manifest and the residency on failure.
+        TableSet tables = TableSet.open(directory, manifest, residency);
         try {
-            // Check before locking, because RocksDB's lock file has the same name as ours.
-            List<String> names = directory.list();
-            if (names.stream().noneMatch(name -> ManifestFiles.number(name).isPresent())) {
-                StoreAdmin.checkHasNoShards(environment.fileSystem(), path);
-            }
-            Optional<String> other = OtherDatabase.describe(names);
-            if (other.isPresent()) {
-                throw new LogKVException.Io(
-                        "cannot create a store in " + path + ": " + other.get(), null);
-            }
-            directory.lock();
-            warnOfTakeover(directory);
-            FileNames.settle(directory);
-            StoredManifest.forgetFinishedRestore(directory);
-            if (options.diskBytesMax() != 0) {
-                directory = QuotaDirectory.of(directory, options.diskBytesMax());
-            }
-            Manifest manifest = openManifest(directory);
-            Residency residency =
-                    Residency.open(directory, environment.reads(), options.memoryBudget());
-            // Closes the manifest and the residency on failure.
-            TableSet tables = TableSet.open(directory, manifest, residency);
-            try {
-                return openLog(directory, manifest, tables);
-            } catch (Throwable failure) {
-                Cleanup.after(failure, tables::close);
-                throw failure;
-            }
+            StoreParts parts = openLog(directory, manifest, tables);
+            undo.parts = parts;
+            return parts;
         } catch (Throwable failure) {
-            Cleanup.after(failure, directory::close);
+            Cleanup.after(failure, tables::close);
             throw failure;
         }
     }

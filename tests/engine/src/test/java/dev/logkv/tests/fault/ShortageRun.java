@@ -18,7 +18,9 @@ import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
 import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
+import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.testkit.Boundary;
 import dev.logkv.testkit.CrashImage;
@@ -343,12 +345,18 @@ public final class ShortageRun {
 
     private void checkClose() {
         db.put(bytes("last"), bytes("write"));
+        List<String> buckets = db.bucketNames();
         attempt(db::close);
         store.scheduler().advance(1_000);
         if (!faults.mayLeak()) {
             fs.assertNothingLeaked();
         }
+        Environment again =
+                new Environment(fs, store.scheduler(), clock, random.split(), Arena::allocate);
+        attempt(() -> StoreOpener.open(again, SimulatedStore.PATH, OPTIONS, SHAPE).close());
+        store.scheduler().advance(1_000);
         try (LogKV opened = SimulatedStore.open(fs, OPTIONS, SHAPE, seed, clock).db()) {
+            assertThat(opened.bucketNames()).isEqualTo(buckets);
             assertThat(read(opened)).isEqualTo(present());
             if (named != null) {
                 assertThat(opened.bucket("named").get(bytes("key"))).isEqualTo(bytes(named));

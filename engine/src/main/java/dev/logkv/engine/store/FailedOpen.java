@@ -1,0 +1,85 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.task.OutOfMemory;
+import dev.logkv.engine.task.Scheduler;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Releases what an open has acquired if it fails, above all the directory's lock. It is created
+ * first, because the open may fail for lack of memory: its worker then repeats the release until
+ * there is some.
+ */
+final class FailedOpen implements Scheduler.Step {
+
+    private static final long RETRY_MILLIS = 250;
+
+    private final Scheduler scheduler;
+    private final Callable<Boolean> release = this::release;
+    private final Scheduler.Worker worker;
+
+    /** Set by the open as it proceeds. */
+    volatile @Nullable Directory directory;
+
+    volatile @Nullable StoreParts parts;
+    volatile @Nullable StoreReader reader;
+
+    private volatile boolean hasFailed;
+
+    /** Guarded by this. */
+    private @Nullable StoreCloser closer;
+
+    FailedOpen(Scheduler scheduler) {
+        this.scheduler = scheduler;
+        this.worker = scheduler.standBy("open", this);
+    }
+
+    /** Call it when the open has succeeded. */
+    void dismiss() {
+        worker.stop();
+    }
+
+    /** Releases everything, now or in the background. */
+    void clean(Throwable failure) {
+        hasFailed = true;
+        try {
+            scheduler.call("open", release);
+        } catch (Throwable t) {
+            if (!(t instanceof IOException || t instanceof LogKVException)
+                    || OutOfMemory.caused(t)) {
+                worker.wake();
+                return;
+            }
+            failure.addSuppressed(t);
+        }
+        worker.stop();
+    }
+
+    @Override
+    public long run() {
+        if (!hasFailed) {
+            return Scheduler.UNTIL_WOKEN;
+        }
+        try {
+            release();
+            return Scheduler.DONE;
+        } catch (Throwable t) {
+            return OutOfMemory.caused(t) ? RETRY_MILLIS : Scheduler.DONE;
+        }
+    }
+
+    private synchronized boolean release() throws IOException {
+        if (parts instanceof StoreParts opened) {
+            if (closer == null) {
+                closer = new StoreCloser(opened, reader, () -> {});
+            }
+            closer.close(false);
+        } else if (directory instanceof Directory opened) {
+            opened.close();
+        }
+        return true;
+    }
+}
