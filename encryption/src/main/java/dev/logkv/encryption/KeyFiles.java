@@ -10,12 +10,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the files of {@link BackupCipher#ofKeyFile}. No message repeats their content. */
 public final class KeyFiles implements BackupCipherProvider {
     private static final int BYTES_MAX = 64 << 10;
     private static final String ADVICE =
             "; a key is 64 hexadecimal digits, as from 'openssl rand -hex 32'";
+
+    /** A key may have the quotes that a shell has left. */
+    private static final Pattern KEY = Pattern.compile("[\"']?([0-9a-fA-F]{64})[\"']?");
 
     /** For the service loader. */
     public KeyFiles() {}
@@ -30,16 +35,16 @@ public final class KeyFiles implements BackupCipherProvider {
             throw new IllegalArgumentException(file + " is larger than 64 KiB" + ADVICE);
         }
         List<String> lines =
-                new String(content, StandardCharsets.UTF_8)
-                        .replace("\ufeff", "")
+                decode(content)
                         .lines()
-                        .map(String::strip)
+                        .map(line -> line.replaceAll("\\p{Cf}", "").replaceAll("\\h", " ").strip())
                         .toList();
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (line.matches("[0-9a-fA-F]{64}")) {
-                keys.add(HexFormat.of().parseHex(line));
+            Matcher key = KEY.matcher(line);
+            if (key.matches()) {
+                keys.add(HexFormat.of().parseHex(key.group(1)));
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 throw new IllegalArgumentException(
                         "line " + (i + 1) + " of " + file + " is not a key" + ADVICE);
@@ -49,5 +54,15 @@ public final class KeyFiles implements BackupCipherProvider {
             throw new IllegalArgumentException(file + " has no key" + ADVICE);
         }
         return new TinkCipher(keys);
+    }
+
+    /**
+     * Windows PowerShell redirects output into UTF-16. Keys are ASCII, which that pads with zeros.
+     */
+    private static String decode(byte[] content) {
+        String bytes = new String(content, StandardCharsets.ISO_8859_1);
+        boolean isMarked = bytes.startsWith("\u00ff\u00fe") || bytes.startsWith("\u00fe\u00ff");
+        return new String(content, isMarked ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\0", "");
     }
 }

@@ -53,6 +53,23 @@ class TinkCipherTest {
     }
 
     @Test
+    void keyFile_asWindowsSavesIt_givesTheSameKey() throws Exception {
+        for (var charset :
+                List.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.UTF_16LE,
+                        StandardCharsets.UTF_16BE)) {
+            for (String text :
+                    List.of(KEY, "\ufeff# \u040a\r\n" + KEY + " \r\n", '"' + KEY + "\" ")) {
+                Path file = Files.writeString(temp.resolve("saved"), text, charset);
+
+                assertThat(BackupCipher.ofKeyFile(file).digest(TEXT))
+                        .isEqualTo(read(KEY).digest(TEXT));
+            }
+        }
+    }
+
+    @Test
     void lengths_aroundTheEndOfASegment_roundTrip() throws Exception {
         BackupCipher cipher = read(KEY);
         for (int length : new int[] {0, 1, 16_327, 16_328, 16_329, 32_695, 32_696, 32_697}) {

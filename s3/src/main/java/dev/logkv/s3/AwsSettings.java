@@ -1,6 +1,11 @@
 package dev.logkv.s3;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +17,7 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
@@ -23,13 +29,60 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
  */
 record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
 
+    private static final System.Logger LOG = System.getLogger(AwsSettings.class.getName());
+
     static AwsSettings ofProcess() {
-        return new AwsSettings(
-                System.getenv(),
-                ProfileFile.defaultProfileFile()
-                        .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
-                        .map(Profile::properties)
-                        .orElse(Map.of()));
+        Map<String, String> profile;
+        try {
+            profile =
+                    ProfileFile.defaultProfileFile()
+                            .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+                            .map(Profile::properties)
+                            .orElse(Map.of());
+        } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+            // The SDK names neither the file nor the cause.
+            ProfileFileLocation.credentialsFileLocation().ifPresent(AwsSettings::check);
+            ProfileFileLocation.configurationFileLocation().ifPresent(AwsSettings::check);
+            throw e;
+        }
+        for (String name :
+                List.of("aws_access_key_id", "aws_secret_access_key", "aws_session_token")) {
+            if (profile.getOrDefault(name, "").matches("[\"'].*[\"']")) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the AWS profile's "
+                                + name
+                                + " is enclosed in quotes, which count as part of it");
+            }
+        }
+        return new AwsSettings(System.getenv(), profile);
+    }
+
+    /**
+     * Throws if the SDK cannot read a profile file. It opens these files itself, in many places.
+     */
+    static void check(Path file) {
+        String problem;
+        try {
+            String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+            if (bytes.contains("\0") || bytes.startsWith("\u00ef\u00bb\u00bf")) {
+                problem = "save it as UTF-8 without a byte order mark";
+            } else {
+                var _ =
+                        ProfileFile.builder()
+                                .type(ProfileFile.Type.CONFIGURATION)
+                                .content(file)
+                                .build();
+                return;
+            }
+        } catch (IOException
+                | IllegalArgumentException
+                | IllegalStateException
+                | UncheckedIOException e) {
+            problem = e.getMessage();
+        }
+        throw new IllegalArgumentException(
+                "cannot read the AWS profiles in " + file + ": " + problem);
     }
 
     Region region() {

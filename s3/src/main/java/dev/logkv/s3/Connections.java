@@ -1,7 +1,7 @@
 package dev.logkv.s3;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
@@ -11,6 +11,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -146,8 +148,21 @@ final class Connections implements UrlConnectionFactory {
         return proxy == null ? null : gateways.computeIfAbsent(proxy, Gateway::new);
     }
 
+    /** Drops the byte order mark of a PEM file, the zeros of UTF-16, and indentation. DER stays. */
+    private static byte[] withoutEncoding(byte[] content) {
+        String text = new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
+        return text.contains("-----BEGIN")
+                ? text.replaceAll("[^!-~ \\r\\n]", "")
+                        .lines()
+                        .map(String::strip)
+                        .collect(Collectors.joining("\n", "", "\n"))
+                        .getBytes(StandardCharsets.US_ASCII)
+                : content;
+    }
+
     private static SSLSocketFactory trusting(Path bundle) {
-        try (InputStream in = Files.newInputStream(bundle)) {
+        try {
+            var in = new ByteArrayInputStream(withoutEncoding(Files.readAllBytes(bundle)));
             KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
             authorities.load(null, null);
             for (Certificate each :

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,6 +63,21 @@ class AwsSettingsTest {
                         Files.createFile(directory.resolve("empty")))) {
             assertThatThrownBy(() -> connections(Map.of("AWS_CA_BUNDLE", bundle.toString())))
                     .hasMessageContainingAll("AWS_CA_BUNDLE", bundle.toString());
+        }
+    }
+
+    @Test
+    void profileFile_thatTheSdkCannotRead_isNamedWithTheCause(@TempDir Path temp)
+            throws IOException {
+        Path file = temp.resolve("credentials");
+        String text = "[default]\r\naws_secret_access_key = hidden \r\n";
+        AwsSettings.check(Files.writeString(file, text));
+        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(file, "\ufeff" + text, charset);
+
+            assertThatThrownBy(() -> AwsSettings.check(file))
+                    .hasMessageContainingAll(file.toString(), "without a byte order mark")
+                    .hasMessageNotContaining("hidden");
         }
     }
 

@@ -108,7 +108,7 @@ class S3NetworkTest {
         Path bundle =
                 Files.writeString(
                         directory.resolve("ca.pem"),
-                        "-----BEGIN CERTIFICATE-----\r\n"
+                        "\ufeff-----BEGIN CERTIFICATE----- \r\n"
                                 + Base64.getMimeEncoder()
                                         .encodeToString(keys.getCertificate("s3").getEncoded())
                                 + "\r\n-----END CERTIFICATE-----\r\n");

@@ -7,14 +7,12 @@ import dev.logkv.cli.option.Spelling;
 import dev.logkv.cli.record.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -67,11 +65,7 @@ final class ConfigFile {
             throw CommandFailure.badInput(
                     "the configuration file " + file + " is larger than 1 MiB");
         }
-        var text =
-                new String(
-                        content,
-                        Objects.requireNonNullElse(
-                                TextEncoding.ofBeginning(content), StandardCharsets.UTF_8));
+        String text = TextEncoding.decode(content);
         if (text.contains("\0")) {
             throw CommandFailure.badInput("the configuration file " + file + " is not text");
         }

@@ -59,7 +59,7 @@ public final class Configuration {
             throws IOException {
         var configuration = new Configuration(command);
         configuration.collect(file, environment, streams);
-        configuration.choosePassword();
+        configuration.choosePassword(streams);
         configuration.assign();
         return configuration;
     }
@@ -147,7 +147,7 @@ public final class Configuration {
     }
 
     /** The password and its file are one setting. Within one source, the file takes precedence. */
-    private void choosePassword() {
+    private void choosePassword(Streams streams) {
         Setting text = settings.get(Schema.PASSWORD);
         Setting file = settings.get(PASSWORD_FILE);
         if (text == null || (file != null && file.source().compareTo(text.source()) >= 0)) {
@@ -159,6 +159,9 @@ public final class Configuration {
                             ? text.origin() + ": the password"
                             : text.origin();
             password = PasswordSource.ofText(subject, text.values().getFirst());
+            if (text.source() != Setting.Source.FILE) { // a file's syntax shows what is meant
+                PasswordSource.warnOfSlip("the password in " + subject, password, streams);
+            }
         }
     }
 

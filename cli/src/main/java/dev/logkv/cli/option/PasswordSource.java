@@ -4,10 +4,13 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the server's password. No message contains any part of it. */
@@ -17,6 +20,19 @@ public final class PasswordSource {
 
     /** The server accepts no longer argument from a client that has not authenticated. */
     private static final int BYTES_MAX = 16 << 10;
+
+    private record Slip(Pattern pattern, String problem) {}
+
+    private static final List<Slip> SLIPS =
+            List.of(
+                    new Slip(Pattern.compile("^\\h"), "begins with a space or a tab"),
+                    new Slip(Pattern.compile("\\h\\z"), "ends with a space or a tab"),
+                    new Slip(
+                            Pattern.compile("^\\h*[\"'\u2018-\u201f].*[\"'\u2018-\u201f]\\h*\\z"),
+                            "is enclosed in quotes"),
+                    new Slip(
+                            Pattern.compile("[\\p{Z}\\p{Cc}\\p{Cf}&&[^ \\t]]"),
+                            "has an invisible character"));
 
     private PasswordSource() {}
 
@@ -28,12 +44,17 @@ public final class PasswordSource {
     /** Like {@link #read(Path, Streams)}, with another environment variable. */
     public static @Nullable String read(@Nullable Path file, String variable, Streams streams)
             throws IOException {
-        return file != null ? ofFile(file, streams) : ofText(variable, System.getenv(variable));
+        if (file != null) {
+            return ofFile(file, streams);
+        }
+        String password = ofText(variable, System.getenv(variable));
+        warnOfSlip("the password in " + variable, password, streams);
+        return password;
     }
 
     /**
-     * Returns the password in a file, without a byte order mark and final line breaks. Spaces are
-     * part of it.
+     * Returns the only line of a file that is not blank, without a byte order mark. Spaces and
+     * quotes are part of it, but get a {@linkplain #warnOfSlip warning}.
      */
     public static String ofFile(Path path, Streams streams) throws IOException {
         var file = new InputFile(path);
@@ -45,18 +66,38 @@ public final class PasswordSource {
         if (content.length > BYTES_MAX) {
             throw bad(file, "is larger than 16 KiB");
         }
-        String text = KeyText.utf8(content);
-        if (text == null || text.contains("\0")) {
-            throw bad(file, "is not UTF-8 text");
+        String text = TextEncoding.decode(content);
+        if (text.contains("\0") || (text.contains("\ufffd") && KeyText.utf8(content) == null)) {
+            throw bad(file, "is not Unicode text; save it as UTF-8");
         }
-        String password = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+\\z", "");
-        if (password.isBlank()) {
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        if (lines.isEmpty()) {
             throw bad(file, "is empty");
         }
-        if (password.lines().count() > 1) {
+        if (lines.size() > 1) {
             throw bad(file, "has more than one line");
         }
-        return password;
+        warnOfSlip("the password in " + file, lines.getFirst(), streams);
+        return lines.getFirst();
+    }
+
+    /**
+     * Points to what an editor or a shell has probably added to a password, such as the space that
+     * Windows's {@code echo secret > file} writes. It stays, since it may be meant.
+     */
+    public static void warnOfSlip(String subject, @Nullable String password, Streams streams) {
+        if (password == null) {
+            return;
+        }
+        for (Slip slip : SLIPS) {
+            if (slip.pattern().matcher(password).find()) {
+                streams.say(
+                        subject
+                                + " "
+                                + slip.problem()
+                                + "; a login needs exactly the same characters, so remove that unless it is meant");
+            }
+        }
     }
 
     /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */

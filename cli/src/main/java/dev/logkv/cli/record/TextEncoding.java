@@ -10,6 +10,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,15 @@ public final class TextEncoding {
     private static final int ZEROS_MIN = 8;
 
     private TextEncoding() {}
+
+    /**
+     * Decodes a small file in UTF-8, UTF-16 or UTF-32, without its byte order mark. Malformed bytes
+     * become U+FFFD.
+     */
+    public static String decode(byte[] content) {
+        Charset charset = Objects.requireNonNullElse(ofBeginning(content), StandardCharsets.UTF_8);
+        return new String(content, charset).replaceFirst("^\ufeff", "");
+    }
 
     /** Returns the encoding that a byte order mark or a pattern of zero bytes shows, or null. */
     public static @Nullable Charset ofBeginning(byte[] start) {

@@ -8,6 +8,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.PasswordSource;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -70,12 +71,52 @@ class ServerSettingsTest {
     }
 
     @Test
+    void passwordFile_inUtf16OrWithBlankLines_givesThePassword() throws IOException {
+        for (var charset :
+                List.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.UTF_16LE,
+                        StandardCharsets.UTF_16BE)) {
+            for (String form :
+                    List.of("gr\u00fcn", "\ufeffgr\u00fcn\r\n", "\r\ngr\u00fcn\r\n \r\n")) {
+                assertThat(PasswordSource.ofFile(file(form.getBytes(charset)), STREAMS))
+                        .isEqualTo("gr\u00fcn");
+            }
+        }
+    }
+
+    @Test
+    void passwordFile_withALikelySlip_keepsItAndWarns() throws IOException {
+        Map<String, String> warnings =
+                Map.of(
+                        "hunter2 ",
+                        "ends with a space",
+                        "\thunter2",
+                        "begins with a space",
+                        "\"hunter2\"",
+                        "enclosed in quotes",
+                        "hunter2\u200b",
+                        "invisible character");
+        for (var each : warnings.entrySet()) {
+            var said = new ByteArrayOutputStream();
+            var streams =
+                    Streams.of(
+                            InputStream.nullInputStream(), OutputStream.nullOutputStream(), said);
+            Path file = file((each.getKey() + "\r\n").getBytes(StandardCharsets.UTF_8));
+
+            assertThat(PasswordSource.ofFile(file, streams)).isEqualTo(each.getKey());
+            assertThat(said.toString(StandardCharsets.UTF_8))
+                    .contains(each.getValue())
+                    .doesNotContain("hunter2");
+        }
+    }
+
+    @Test
     void passwordFile_thatIsUnusable_isRefused_withoutShowingIt() {
         refusesFile(new byte[0], "is empty");
         refusesFile("\ufeff \r\n".getBytes(StandardCharsets.UTF_8), "is empty");
         refusesFile("hunter2\nmore".getBytes(StandardCharsets.UTF_8), "more than one line");
-        refusesFile("hunter2".getBytes(StandardCharsets.UTF_16), "not UTF-8");
-        refusesFile("hunter2".getBytes(StandardCharsets.UTF_16LE), "not UTF-8");
+        refusesFile("hunter2\u00fc".getBytes(StandardCharsets.ISO_8859_1), "save it as UTF-8");
         refusesFile("hunter2".repeat(3_000).getBytes(StandardCharsets.UTF_8), "larger than");
         fails(() -> PasswordSource.ofFile(temp, STREAMS), ExitCodes.BAD_INPUT, "is a directory");
     }

@@ -8,6 +8,7 @@ import java.io.StringReader;
 import java.net.URI;
 import java.net.URLConnection;
 import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,10 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
     private static StoreAddress read(InputStream file) throws IOException {
         Properties properties = new Properties();
         try (file) {
-            String text = new String(file.readAllBytes(), UTF_8);
+            byte[] bytes = file.readAllBytes();
+            // No UTF-8 text begins like the byte order mark of UTF-16.
+            boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+            String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8);
             properties.load(new StringReader(text.replaceFirst("^\\uFEFF", "")));
         }
         Map<String, String> settings = new TreeMap<>();

@@ -47,11 +47,12 @@ public final class PemFile {
     public PemFile(Path path) {
         this.path = path;
         try (InputStream in = Files.newInputStream(path)) {
+            // PEM is ASCII, which UTF-16 and UTF-32 only pad with zeros.
+            String text =
+                    new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1)
+                            .replace("\0", "");
             blocks =
-                    BLOCK.matcher(
-                                    new String(
-                                            in.readNBytes(FILE_BYTES_MAX),
-                                            StandardCharsets.ISO_8859_1))
+                    BLOCK.matcher(text)
                             .results()
                             .map(block -> new Block(block.group(1), block.group(2)))
                             .toList();

@@ -1,12 +1,15 @@
 package dev.logkv.server.net;
 
 import static dev.logkv.build.TestIdentity.pem;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.TestIdentity;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +46,22 @@ class TlsIdentityTest {
     void read_unknownCurveOrAlgorithm_isNamed() throws Exception {
         refuses(withUnknown(P_256), "1.2.840.10045.3.1.127");
         refuses(withUnknown(EC_KEY), "the algorithm 1.2.840.10045.2.127");
+    }
+
+    @Test
+    void read_fileAsWindowsSavesIt_givesTheIdentity() throws Exception {
+        Path file = TestIdentity.server().write(temp);
+        String text = "\ufeff" + Files.readString(file).replace("\n", " \r\n");
+        for (var charset :
+                List.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.UTF_16LE,
+                        StandardCharsets.UTF_16BE)) {
+            Files.writeString(file, text, charset);
+
+            assertThat(TlsIdentity.read(file, file).chain().getFirst())
+                    .isEqualTo(TestIdentity.server().certificate());
+        }
     }
 
     /** Returns a certificate in which an identifier has another last number. */
