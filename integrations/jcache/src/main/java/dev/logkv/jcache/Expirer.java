@@ -35,7 +35,13 @@ final class Expirer {
             content.keepExpired();
         }
         if (content.hasKept() && isRunning.compareAndSet(false, true)) {
-            var unused = worker.scheduleWithFixedDelay(this::expire, 1, 1, TimeUnit.SECONDS);
+            try {
+                Runnable task = Background.logged("cannot scan for expired entries", this::expire);
+                var _ = worker.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+            } catch (OutOfMemoryError e) {
+                isRunning.set(false);
+                throw e;
+            }
         }
     }
 
@@ -54,8 +60,6 @@ final class Expirer {
             }
         } catch (IllegalStateException e) {
             LOG.log(System.Logger.Level.DEBUG, "the cache was closed or destroyed", e);
-        } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot scan for expired entries", e);
         }
     }
 

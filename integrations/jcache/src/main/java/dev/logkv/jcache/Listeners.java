@@ -118,19 +118,16 @@ final class Listeners<K, V> {
 
     private void tellLater(Registration<K, V> registration, Event<K, V> event) {
         try {
-            worker.execute(() -> tellNow(registration, event));
+            worker.execute(
+                    Background.logged("a listener failed", () -> tellNow(registration, event)));
         } catch (RejectedExecutionException e) {
             LOG.log(System.Logger.Level.DEBUG, "dropped an event because the cache is closed", e);
         }
     }
 
     private void tellNow(Registration<K, V> registration, Event<K, V> event) {
-        try {
-            if (registrations.contains(registration)) {
-                tell(registration, event);
-            }
-        } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.WARNING, "a listener failed", e);
+        if (registrations.contains(registration)) {
+            tell(registration, event);
         }
     }
 

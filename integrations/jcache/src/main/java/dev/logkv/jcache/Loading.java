@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.integration.CacheLoaderException;
 import javax.cache.integration.CompletionListener;
 import org.jspecify.annotations.Nullable;
@@ -93,28 +94,33 @@ final class Loading<K, V> {
      * @param keys owned by that thread, which may modify the set
      */
     void start(Set<K> keys, boolean isReplacing, @Nullable CompletionListener listener) {
-        Thread.ofVirtual().name("logkv-cache-loader").start(() -> run(keys, isReplacing, listener));
+        var isLoaded = new AtomicBoolean();
+        Runnable load =
+                () -> {
+                    if (!isReplacing) {
+                        keys.removeIf(entries::contains);
+                    }
+                    load(keys, isReplacing);
+                    isLoaded.set(true);
+                    if (listener != null) {
+                        listener.onCompletion();
+                    }
+                };
+        Thread.ofVirtual()
+                .name("logkv-cache-loader")
+                .start(
+                        Background.guarded(
+                                load,
+                                failure -> report(failure, isLoaded.get() ? null : listener)));
     }
 
-    private void run(Set<K> keys, boolean isReplacing, @Nullable CompletionListener listener) {
-        try {
-            if (!isReplacing) {
-                keys.removeIf(entries::contains);
-            }
-            load(keys, isReplacing);
-        } catch (RuntimeException | Error e) { // the caller may be waiting for the listener
-            if (listener == null) {
-                LOG.log(System.Logger.Level.WARNING, "cannot load into a cache", e);
-            } else {
-                listener.onException(
-                        e instanceof RuntimeException failure
-                                ? failure
-                                : new CacheLoaderException(e));
-            }
-            return;
-        }
-        if (listener != null) {
-            listener.onCompletion();
+    /** The caller may be waiting for the listener. */
+    private static void report(Throwable failure, @Nullable CompletionListener listener) {
+        if (listener == null) {
+            LOG.log(System.Logger.Level.WARNING, "cannot load into a cache", failure);
+        } else {
+            listener.onException(
+                    failure instanceof RuntimeException e ? e : new CacheLoaderException(failure));
         }
     }
 }
