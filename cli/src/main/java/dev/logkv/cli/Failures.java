@@ -103,6 +103,12 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             case IOException io -> said(words(io), ExitCodes.UNUSABLE);
             case UncheckedIOException io ->
                     said(words(requireNonNull(io.getCause())), ExitCodes.UNUSABLE);
+            case OutOfMemoryError threads
+                    when String.valueOf(threads.getMessage()).contains("native thread") ->
+                    said(
+                            "cannot start a thread; raise the limit on processes, such as ulimit -u or the container's: "
+                                    + threads.getMessage(),
+                            ExitCodes.UNUSABLE);
             case OutOfMemoryError memory ->
                     said(
                             "not enough memory: "

@@ -4,6 +4,7 @@ import dev.logkv.CacheMiss;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.ScriptException;
+import dev.logkv.server.spi.Shortage;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
@@ -67,7 +68,12 @@ final class Guard implements AutoCloseable {
         defaultAllocator = MemorySegment.ofAddress(Native.call(Api.GETALLOCF, main, 0));
         limitedAllocator = Native.callback(MethodHandles.lookup(), this, "allocate", 4, arena);
         collectingHook = Native.callback(MethodHandles.lookup(), this, "onCollect", 1, arena);
-        watchdog = Thread.ofPlatform().name("logkv-script-watchdog").daemon().start(this::watch);
+        Runnable timeOut = Shortage.guard(() -> abort(outOfTime()), this::abort);
+        watchdog =
+                Thread.ofPlatform()
+                        .name("logkv-script-watchdog")
+                        .daemon()
+                        .start(() -> watch(timeOut));
     }
 
     /** Starts a run, or a compilation. */
@@ -263,13 +269,13 @@ final class Guard implements AutoCloseable {
                 : exceeded(limit);
     }
 
-    private synchronized void watch() {
+    private synchronized void watch(Runnable timeOut) {
         try {
             while (true) {
                 // A run that starts during the wait has its deadline after the end of the wait.
                 long left = running == 0 ? timeNanos : deadline - System.nanoTime();
                 if (running != 0 && left <= 0) {
-                    abort(outOfTime());
+                    timeOut.run();
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, WATCH_NANOS_MIN));
             }

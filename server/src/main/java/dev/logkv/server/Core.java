@@ -110,6 +110,23 @@ final class Core {
         return node.clients().connect(transport, node.acl().initialUser(transport), admission);
     }
 
+    /**
+     * Discards what a task that has run out of memory may have left inconsistent. A node of a
+     * cluster stops instead: its rounds may be in flight, and its Raft threads have met the same
+     * shortage.
+     */
+    void repair(OutOfMemoryError cause) {
+        lanes.abandon();
+        if (node.cluster() == null) {
+            lanes.restart();
+        } else {
+            observer.failed(
+                    new IllegalStateException(
+                            "the node has run out of memory: " + cause.getMessage(), cause));
+            lanes.halt();
+        }
+    }
+
     /** See {@link Lanes#stop}. */
     CompletableFuture<@Nullable Void> stop() {
         return lanes.stop();

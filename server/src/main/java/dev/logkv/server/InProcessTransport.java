@@ -2,18 +2,19 @@ package dev.logkv.server;
 
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Transport;
+import dev.logkv.server.net.SupervisedLoop;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The transport of a {@link Session}: passes one request at a time to the event loop. */
 final class InProcessTransport implements Transport {
-    private final ScheduledExecutorService loop;
+    /** Stands for the reply of a closed session. Failing a future would allocate. */
+    private static final byte[] NO_REPLY = {};
+
+    private final SupervisedLoop loop;
     private final Function<Transport, Client> connector;
 
     // Confined to the event loop.
@@ -22,7 +23,10 @@ final class InProcessTransport implements Transport {
     private @Nullable CompletableFuture<byte[]> pending;
     private boolean closed;
 
-    InProcessTransport(ScheduledExecutorService loop, Function<Transport, Client> connector) {
+    /** What has closed the session, if it was a shortage. */
+    private volatile @Nullable OutOfMemoryError shortage;
+
+    InProcessTransport(SupervisedLoop loop, Function<Transport, Client> connector) {
         this.loop = loop;
         this.connector = connector;
     }
@@ -32,10 +36,18 @@ final class InProcessTransport implements Transport {
         var reply = new CompletableFuture<byte[]>();
         try {
             loop.execute(() -> begin(request, reply));
-            return reply.join();
-        } catch (RejectedExecutionException | CompletionException e) {
-            throw new IllegalStateException("the session or the server is closed", e);
+        } catch (RejectedExecutionException _) {
+            reply.complete(NO_REPLY);
         }
+        byte[] bytes = reply.join();
+        if (bytes.length > 0) {
+            return bytes;
+        }
+        throw shortage == null
+                ? new IllegalStateException("the session or the server is closed")
+                : new IllegalStateException(
+                        "the session was closed because the server ran out of memory; a write may or may not have been stored",
+                        shortage);
     }
 
     /** Closes the connection. Called by any thread. */
@@ -50,7 +62,13 @@ final class InProcessTransport implements Transport {
     private void begin(byte[] request, CompletableFuture<byte[]> reply) {
         pending = reply;
         if (client == null && !closed) {
-            client = connector.apply(this);
+            try {
+                client = connector.apply(this);
+            } catch (OutOfMemoryError e) {
+                shortage = e;
+                abort();
+                throw e;
+            }
         }
         if (client == null || closed) {
             abort();
@@ -88,9 +106,12 @@ final class InProcessTransport implements Transport {
 
     @Override
     public void abort() {
+        if (!closed && shortage == null) {
+            shortage = loop.repairing();
+        }
         closed = true;
         if (pending != null) {
-            pending.completeExceptionally(new IOException("closed"));
+            pending.complete(NO_REPLY);
             pending = null;
         }
         if (client != null) {

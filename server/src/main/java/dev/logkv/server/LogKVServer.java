@@ -12,6 +12,7 @@ import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.SocketTransport;
+import dev.logkv.server.net.SupervisedLoop;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.node.Node;
@@ -19,8 +20,8 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.StoreCommitter;
-import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class LogKVServer implements AutoCloseable {
 
     private final @Nullable LogKV store;
     private final boolean ownsStore;
-    private final EventLoop loop;
+    private final SupervisedLoop loop;
     private final SocketThreads sockets;
     private final @Nullable Cluster cluster;
     private final Core core;
@@ -123,6 +124,9 @@ public final class LogKVServer implements AutoCloseable {
                                     ? null
                                     : shares ->
                                             scripts.createInterpreter(options.limits(), shares));
+            loop.onShortage(core::repair);
+            loop.onShortage(_ -> sockets.passOutput()); // before the listener closes the sockets
+            sockets.start();
             compactions = new Compactions(core.stores(), cluster);
             backups = new Backups(options.backup(), core.stores(), cluster);
             listener =
@@ -208,15 +212,15 @@ public final class LogKVServer implements AutoCloseable {
         if (port != null) {
             port.start(loop);
         }
-        var _ = core.ended().whenComplete((_, failure) -> endNode(failure));
-        sockets.onTermination(
-                cause -> {
-                    if (!closing) {
-                        ended.completeExceptionally(
-                                new IllegalStateException(
-                                        "the server's event loop has died", cause));
-                    }
-                });
+        Consumer<@Nullable Throwable> endNode = this::endNode;
+        var _ = core.ended().whenComplete((_, failure) -> Shortage.outlast(endNode, failure));
+        sockets.onTermination(this::endLoop);
+    }
+
+    private void endLoop(@Nullable Throwable cause) {
+        if (!closing) {
+            fail(new IllegalStateException("the server's event loop has died", cause));
+        }
     }
 
     private void endNode(@Nullable Throwable failure) {
@@ -224,8 +228,17 @@ public final class LogKVServer implements AutoCloseable {
             LOG.log(System.Logger.Level.INFO, "this node was removed from the cluster, and stops");
             ended.complete(true);
         } else {
-            ended.completeExceptionally(failure);
+            fail(failure);
         }
+    }
+
+    /**
+     * A host program may never call {@link #awaitClose}, so the log and the health check tell too.
+     */
+    private void fail(Throwable failure) {
+        Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
+        LOG.log(System.Logger.Level.ERROR, "the server cannot continue: " + failure.getMessage());
+        ended.completeExceptionally(failure);
     }
 
     /**

@@ -9,7 +9,10 @@ import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
 import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -40,6 +43,28 @@ class NodeLifecycleTest {
         var cause = new IllegalStateException("the log is unwritable");
         node.cluster().observer().failed(cause);
         assertThatThrownBy(node.server()::awaitClose).isSameAs(cause);
+    }
+
+    @Test
+    void eventLoop_runsOutOfMemory_tellsTheClientsAndEndsTheNode() {
+        var isFull = new AtomicBoolean();
+        InstantSource clock =
+                () -> {
+                    if (isFull.getAndSet(false)) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                    return Instant.now();
+                };
+        node.restart(1, options -> options.clock(clock));
+        RespClient blocked = node.send("BLPOP b 0");
+        node.awaitWaiting(1);
+
+        isFull.set(true);
+
+        assertThat(blocked.read()).startsWith("-OOM the server's heap is exhausted");
+        assertThatThrownBy(node.server()::awaitClose).hasMessageContaining("run out of memory");
+        node.server().close();
+        assertThat(node.cluster().isClosed()).isTrue();
     }
 
     @Test

@@ -45,6 +45,7 @@ final class ReplicaLink implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean hasReconnected;
     private volatile @Nullable RuntimeException failure;
+    private volatile @Nullable OutOfMemoryError shortage;
 
     ReplicaLink(Login login, Duration timeout, Progress progress) {
         this.login = login;
@@ -120,6 +121,9 @@ final class ReplicaLink implements AutoCloseable {
         if (failure != null) {
             throw failure;
         }
+        if (shortage != null) {
+            throw shortage;
+        }
         if (!isAlive) {
             throw new IllegalStateException("the thread that receives the stream has died");
         }
@@ -157,6 +161,8 @@ final class ReplicaLink implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             failure = e;
+        } catch (OutOfMemoryError e) {
+            shortage = e;
         } finally {
             disconnect();
         }

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** One run of the server: opens the store, reports what is served, and stops on a signal. */
@@ -124,11 +124,12 @@ final class ServerRun {
     }
 
     private void serveNode() {
+        CountDownLatch stopping = limitStop();
         try (LogKVServer server =
                 store.whenClosed(() -> LogKVServer.start(store.directory(), settings.options()))) {
             stop.onSignal(
                     () -> {
-                        limitStop();
+                        stopping.countDown();
                         close(server);
                     });
             if (server.isRemoved()) {
@@ -146,7 +147,7 @@ final class ServerRun {
             try {
                 server.awaitClose();
             } finally {
-                limitStop();
+                stopping.countDown();
             }
         } catch (IllegalStateException e) {
             throw CommandFailure.unusable(e);
@@ -163,14 +164,29 @@ final class ServerRun {
         System.getProperties().putIfAbsent("networkaddress.cache.ttl", "2");
     }
 
-    private static void limitStop() {
-        CompletableFuture.delayedExecutor(NODE_STOP_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                .execute(
+    /** Returns the latch that starts the limit. By then, no thread or memory may be left. */
+    private static CountDownLatch limitStop() {
+        var stopping = new CountDownLatch(1);
+        Runtime runtime = Runtime.getRuntime();
+        Thread.ofPlatform()
+                .daemon()
+                .name("logkv-stop-limit")
+                .start(
                         () -> {
-                            ServerLog.warn(
-                                    "not stopped after " + NODE_STOP_SECONDS + " s; halting");
-                            Runtime.getRuntime().halt(ExitCodes.UNUSABLE);
+                            try {
+                                stopping.await();
+                                Thread.sleep(TimeUnit.SECONDS.toMillis(NODE_STOP_SECONDS));
+                                ServerLog.warn(
+                                        "not stopped after " + NODE_STOP_SECONDS + " s; halting");
+                            } catch (InterruptedException _) {
+                                Thread.currentThread().interrupt();
+                            } finally {
+                                if (stopping.getCount() == 0) {
+                                    runtime.halt(ExitCodes.UNUSABLE);
+                                }
+                            }
                         });
+        return stopping;
     }
 
     private String memberAddress(LogKVServer server) {

@@ -1,5 +1,6 @@
 package dev.logkv.cluster.base;
 
+import dev.logkv.server.spi.Shortage;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,10 @@ public final class Problems {
 
     /** Logs a rare event without waiting for the log, which may be on a disk that hangs. */
     public static void logLater(Level level, String message) {
-        Thread.ofVirtual().start(() -> LOG.log(level, message));
+        Shortage.start(
+                Thread.ofPlatform().daemon()::start,
+                () -> LOG.log(level, message),
+                _ -> LOG.log(level, message));
     }
 
     public static void info(String message) {

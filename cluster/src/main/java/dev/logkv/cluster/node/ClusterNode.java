@@ -24,6 +24,7 @@ import dev.logkv.cluster.replica.TermCheck;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -82,10 +84,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
                     Thread.ofPlatform().name("logkv-cluster").daemon().factory());
 
     /** Runs what may block. */
-    private final ScheduledExecutorService chores =
-            Executors.newScheduledThreadPool(
+    private final ScheduledThreadPoolExecutor chores =
+            new ScheduledThreadPoolExecutor(
                     2, Thread.ofPlatform().name("logkv-cluster-admin-", 0).daemon().factory());
 
+    private final Runnable tick = Shortage.guard(this::tick, this::tickFailed);
     private final long run = new SecureRandom().nextLong();
     private final AtomicLong serial = new AtomicLong();
     private final AtomicBoolean isChangePending = new AtomicBoolean();
@@ -159,6 +162,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public void start(Observer server) {
         observer = server;
+        resources.raft().onThreadDeath(cause -> fail("a thread of Raft has died", cause));
+        chores.prestartAllCoreThreads(); // or a request would be queued, and yet fail, if none
+        // can start
         CompletableFuture.runAsync(this::startStoredShards, ticks).join();
         gossip.start();
         broadcast.start(server::received);
@@ -167,10 +173,13 @@ final class ClusterNode implements Cluster, ReplicaListener {
         resources.terms().serve(this::replica);
         changed();
         disk.start();
-        var _ = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = ticks.scheduleWithFixedDelay(tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
                 chores.scheduleWithFixedDelay(
-                        this::doChores, 0, CHORES_MILLIS, TimeUnit.MILLISECONDS);
+                        Shortage.periodic("maintain the cluster", this::doChores),
+                        0,
+                        CHORES_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -286,20 +295,22 @@ final class ClusterNode implements Cluster, ReplicaListener {
     public void changed() {
         if (isChangePending.compareAndSet(false, true)) {
             try {
-                ticks.execute(this::tick);
+                ticks.execute(tick);
             } catch (RejectedExecutionException _) {
                 // The node is closing.
             }
         }
     }
 
+    /** It may be called again if it runs out of memory. */
     @Override
     public void fail(String problem, Throwable cause) {
-        if (hasEnded.compareAndSet(false, true)) {
+        if (!hasEnded.get()) {
             observer()
                     .failed(
                             new IllegalStateException(
                                     problem + ": " + Problems.rootMessage(cause), cause));
+            hasEnded.set(true);
         } else {
             Problems.LOG.log(Level.DEBUG, problem, cause);
         }
@@ -349,35 +360,42 @@ final class ClusterNode implements Cluster, ReplicaListener {
     }
 
     private void tick() {
-        try {
-            boolean hasChanged = isChangePending.getAndSet(false);
-            Placement current = view.placement();
-            if (current.member(view.id()) == null && hasEnded.compareAndSet(false, true)) {
-                observer().removed();
-            }
+        boolean hasChanged = isChangePending.getAndSet(false);
+        Placement current = view.placement();
+        if (current.member(view.id()) == null && hasEnded.compareAndSet(false, true)) {
+            observer().removed();
+        }
 
-            shards.values().forEach(LocalShard::watch);
-            Report report = report();
-            Reports reports = view.reports();
-            reports.retain(current);
-            reports.add(report);
-            view.clocks().retain(reports::isHeard);
-            view.progress().update(current);
-            if (hasChanged
-                    || clock.nanos() - exchangedNanos
-                            >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
-                exchangedNanos = clock.nanos();
-                gossip.exchange(report, hasChanged);
-            }
-            publishTopology(hasChanged);
-            startShards(current); // only now, so that the server's topology has them
-            if (recording.isDone() && administration.knowsUnrecordedSplit()) {
-                recording =
-                        CompletableFuture.runAsync(
-                                administration::recordSplit, Thread::startVirtualThread);
-            }
-        } catch (RuntimeException | Error e) {
-            fail("the node has failed", e);
+        shards.values().forEach(LocalShard::watch);
+        Report report = report();
+        Reports reports = view.reports();
+        reports.retain(current);
+        reports.add(report);
+        view.clocks().retain(reports::isHeard);
+        view.progress().update(current);
+        if (hasChanged
+                || clock.nanos() - exchangedNanos
+                        >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
+            exchangedNanos = clock.nanos();
+            gossip.exchange(report, hasChanged);
+        }
+        publishTopology(hasChanged);
+        startShards(current); // only now, so that the server's topology has them
+        if (recording.isDone() && administration.knowsUnrecordedSplit()) {
+            recording =
+                    CompletableFuture.runAsync(
+                            administration::recordSplit, Thread::startVirtualThread);
+        }
+    }
+
+    /** What could not get a thread is still due at the next tick. */
+    private void tickFailed(Throwable cause) {
+        if (Shortage.isOfThreads(cause)) {
+            isChangePending.set(true);
+            problems.warn(
+                    "cannot start a thread, and will try again: " + Problems.rootMessage(cause));
+        } else {
+            fail("the node has failed", cause);
         }
     }
 
@@ -542,6 +560,6 @@ final class ClusterNode implements Cluster, ReplicaListener {
     /** Completes when the topology shows what an action has done. */
     private <T extends @Nullable Object> CompletableFuture<T> refreshAfter(
             CompletableFuture<T> action) {
-        return action.whenCompleteAsync((_, _) -> tick(), ticks);
+        return action.whenCompleteAsync((_, _) -> tick.run(), ticks);
     }
 }

@@ -4,6 +4,7 @@ import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Report;
+import dev.logkv.server.spi.Shortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -58,7 +59,8 @@ final class DiskProbe implements AutoCloseable {
     }
 
     void start() {
-        var _ = thread.scheduleWithFixedDelay(this::probe, 0, 1, TimeUnit.SECONDS);
+        Runnable probe = Shortage.periodic("probe the disk", this::probe);
+        var _ = thread.scheduleWithFixedDelay(probe, 0, 1, TimeUnit.SECONDS);
     }
 
     /** Returns the free space as of the last probe, without touching the disk. */

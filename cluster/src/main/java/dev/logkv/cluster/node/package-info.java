@@ -46,6 +46,7 @@
  * <p>An unreachable node or a missing leader is expected, and the work is tried again. A corrupt
  * store is replaced. Any other failure of the tick or of a replica, such as a log that cannot be
  * written, stops the whole node through {@code ClusterNode.fail}. Raft tolerates a member that has
- * stopped, but not one that continues with a state it cannot vouch for.
+ * stopped, but not one that continues with a state it cannot vouch for. An exhausted heap is such a
+ * failure. A thread that cannot be started is one only inside Ratis; the tick tries again.
  */
 package dev.logkv.cluster.node;

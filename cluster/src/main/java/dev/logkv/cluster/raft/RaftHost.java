@@ -4,6 +4,7 @@ import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -31,6 +33,19 @@ public final class RaftHost implements Closeable {
     private final Caller caller = new Caller();
     private final NodeSettings settings;
     private final RaftServer server;
+    private volatile Consumer<Throwable> onThreadDeath = _ -> {};
+
+    /** Ratis replaces no thread that has run out of memory, or could not start its successor. */
+    private final ThreadGroup threads =
+            new ThreadGroup("logkv-raft") {
+                @Override
+                public void uncaughtException(Thread thread, Throwable failure) {
+                    if (Shortage.of(failure) != null) {
+                        Shortage.outlast(onThreadDeath, failure);
+                    }
+                    super.uncaughtException(thread, failure);
+                }
+            };
 
     /** Binds the Raft port, on which the network's requests are served too. */
     public RaftHost(String id, NodeSettings settings, PeerNetwork network, NodeClock clock)
@@ -58,6 +73,7 @@ public final class RaftHost implements Closeable {
                                 RaftSettings.properties(
                                         settings, settings.directory().resolve("node")))
                         .setParameters(parameters)
+                        .setThreadGroup(threads)
                         .setStateMachineRegistry(
                                 group -> Objects.requireNonNull(machines.get(group)))
                         .build();
@@ -76,6 +92,11 @@ public final class RaftHost implements Closeable {
                             + Problems.rootMessage(e),
                     e);
         }
+    }
+
+    /** Sets who learns that a lack of memory or threads has ended a thread of Ratis. */
+    public void onThreadDeath(Consumer<Throwable> action) {
+        onThreadDeath = action;
     }
 
     /** Starts a group from its files, whose log must continue the state machine. */

@@ -12,6 +12,7 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.RaftDirectory;
+import dev.logkv.server.spi.Shortage;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ public final class LocalShard {
                 Thread.ofPlatform()
                         .name("logkv-shard-" + shard.index())
                         .daemon()
-                        .unstarted(this::run);
+                        .unstarted(Shortage.guard(this::run, this::fail));
     }
 
     public void start() {
@@ -200,9 +201,13 @@ public final class LocalShard {
                 DurableFiles.deleteTree(directory.root());
                 Problems.info(shard + ": deleted this node's replica, which has moved");
             }
-        } catch (IOException | InterruptedException | RuntimeException | Error e) {
-            listener.fail(shard + " has failed", e);
+        } catch (IOException | InterruptedException e) {
+            fail(e);
         }
+    }
+
+    private void fail(Throwable cause) {
+        listener.fail(shard + " has failed", cause);
     }
 
     /** Does what is due, and returns the milliseconds until the next step. */
@@ -260,6 +265,7 @@ public final class LocalShard {
                 listener.attach(replica);
                 listener.changed();
             } catch (IOException | RuntimeException e) {
+                Shortage.rethrow(e); // the files are not to blame
                 throw new IOException(
                         "cannot start from "
                                 + raft.root()

@@ -135,6 +135,28 @@ public final class Clients {
         connection.transport().abort();
     }
 
+    /**
+     * Sends an error at once to each connection that has all of its output so far, and so cannot be
+     * in the middle of a reply. It closes all.
+     */
+    public void dismissAll(String error) {
+        byte[] bytes = Outbox.encodeError(error);
+        for (Client client : all()) {
+            if (client.output().unreadBytes() == 0 && !client.output().isClosing()) {
+                send(client, bytes);
+                kill(client);
+            }
+        }
+        killAll();
+    }
+
+    /** Closes all connections, and forgets what an interrupted task has counted for them. */
+    public void killAll() {
+        all().forEach(this::kill);
+        inputBytes = 0;
+        outputBytes = 0;
+    }
+
     /** Returns the limit for connections. Any thread may call this. */
     public long countMax() {
         return countMax;
@@ -324,9 +346,20 @@ public final class Clients {
                 replyThreads.execute(reply.start(client, this, loop));
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 reply.closeParts();
-                failLargeReply(client, e);
+                refuseLargeReply(client, e);
             }
         }
+    }
+
+    /** Later replies are already queued behind it, so the connection ends after the error. */
+    private void refuseLargeReply(Client client, Throwable cause) {
+        String problem =
+                "the server cannot start a thread for a large reply: " + cause.getMessage();
+        LOG.log(System.Logger.Level.WARNING, problem);
+        byte[] error = Outbox.encodeError("OOM " + problem);
+        remove(client);
+        client.transport().write(error, 0, error.length);
+        client.transport().close();
     }
 
     /** Counts further output of a client, and returns false if that client was closed for it. */

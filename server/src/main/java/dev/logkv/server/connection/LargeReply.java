@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.resp.ReplyPieces;
+import dev.logkv.server.spi.Shortage;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
@@ -65,7 +66,8 @@ public final class LargeReply {
     Runnable start(Client client, Clients clients, Executor loop) {
         isStarted = true;
         checkedMillis = clients.millis();
-        return new Producer(client, clients, loop)::run;
+        var producer = new Producer(client, clients, loop);
+        return Shortage.guard(producer::run, producer::fail);
     }
 
     /** Releases its data, or has its thread do so. Repeating this is harmless. */
@@ -116,12 +118,12 @@ public final class LargeReply {
         }
 
         void run() {
-            try {
-                produce();
-                post(() -> clients.endLargeReply(client, bytes() + workingBytes));
-            } catch (RuntimeException | Error e) {
-                post(() -> clients.failLargeReply(client, e));
-            }
+            produce();
+            post(() -> clients.endLargeReply(client, bytes() + workingBytes));
+        }
+
+        void fail(Throwable cause) {
+            post(() -> clients.failLargeReply(client, cause));
         }
 
         private void produce() {

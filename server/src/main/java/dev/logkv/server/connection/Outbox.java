@@ -74,6 +74,9 @@ public final class Outbox {
     /** The large replies that no client has taken yet. */
     private final List<LargeReply> unsent = new ArrayList<>();
 
+    /** The number of outputs that {@link #send} has dealt with. */
+    private int sentCount;
+
     private long messageBytes;
     private long messages;
     private @Nullable Dependence dependence;
@@ -267,12 +270,13 @@ public final class Outbox {
     }
 
     /**
-     * Sends everything. The caller must then {@link #clear} the outbox, also if this throws.
+     * Sends everything. The caller must then {@link #clear} or {@link #abandon} the outbox, also if
+     * this throws.
      *
      * @param errors returns the error replies for a failed commit; null if it succeeded
      */
     public void send(@Nullable Function<Dependence, String> errors) {
-        for (int i = 0; i < outputs.size(); i++) {
+        for (int i = 0; i < outputs.size(); sentCount = ++i) {
             switch (outputs.get(i)) {
                 case Reply reply when errors != null && reply.dependence() != null ->
                         sendError(reply, errors.apply(Objects.requireNonNull(reply.dependence())));
@@ -299,11 +303,22 @@ public final class Outbox {
         }
     }
 
+    /** Sends nothing more, but passes an error to the remaining actions, on which jobs may wait. */
+    public void abandon(String error) {
+        for (; sentCount < outputs.size(); sentCount++) {
+            if (outputs.get(sentCount) instanceof Action(Consumer<@Nullable String> action, _)) {
+                action.accept(error);
+            }
+        }
+        unsent.forEach(LargeReply::cancel);
+    }
+
     public void clear() {
         unsent.forEach(LargeReply::cancel);
         unsent.clear();
         written.clear();
         outputs.clear();
+        sentCount = 0;
         replies.clear();
         messageBytes = 0;
         messages = 0;

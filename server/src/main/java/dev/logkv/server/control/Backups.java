@@ -6,6 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.lang.System.Logger.Level;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class Backups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backups.class.getName());
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final Executor STOPPERS =
+            task -> Thread.ofPlatform().daemon().name("logkv-backup-stop").start(task);
 
     /** The usual lag is a few seconds, besides the interval of the copies. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
@@ -72,6 +77,7 @@ public final class Backups implements AutoCloseable {
     private final @Nullable Cluster cluster;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("logkv-backups").unstarted(this::watch);
+    private final Runnable step = Shortage.periodic("supervise the backups", this::reconcile);
     private volatile boolean isClosed;
 
     // Guarded by this.
@@ -233,10 +239,18 @@ public final class Backups implements AutoCloseable {
         LockSupport.unpark(thread);
         watching.lock();
         try {
-            sources().forEach(this::stop);
+            sources().forEach(source -> stop(source, Backups::startOrRun));
             stopping.values().forEach(CompletableFuture::join);
         } finally {
             watching.unlock();
+        }
+    }
+
+    private static void startOrRun(Runnable task) {
+        try {
+            STOPPERS.execute(task);
+        } catch (OutOfMemoryError _) {
+            task.run();
         }
     }
 
@@ -244,8 +258,7 @@ public final class Backups implements AutoCloseable {
         watching.lock();
         try {
             while (!isClosed) {
-                reconcile(
-                        Objects.requireNonNull(target), Objects.requireNonNull(cluster).topology());
+                step.run();
                 LockSupport.parkNanos(POLL_NANOS);
             }
         } finally {
@@ -253,7 +266,9 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private void reconcile(Target to, Topology topology) {
+    private void reconcile() {
+        Target to = Objects.requireNonNull(target);
+        Topology topology = Objects.requireNonNull(cluster).topology();
         firstShards = firstShards == 0 ? topology.shards().size() : firstShards;
         List<Replica> replicas =
                 stores.replicas().stream()
@@ -290,14 +305,14 @@ public final class Backups implements AutoCloseable {
                                             directory(source.store), to.policy, duty),
                                     duty));
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 if (stores.replicas()
                         .contains(replica)) { // otherwise its store has just been closed
                     problem = "cannot back up shard " + source.shard + ": " + e.getMessage();
                 }
             }
         }
-        obsolete.forEach(this::stop);
+        obsolete.forEach(source -> stop(source, STOPPERS));
         observeAll(topology);
         if (replaceProblem(problem)) {
             LOG.log(Level.WARNING, problem);
@@ -365,15 +380,14 @@ public final class Backups implements AutoCloseable {
         running.put(source, backup);
     }
 
-    private synchronized void stop(Source source) {
-        ContinuousBackup backup = Objects.requireNonNull(running.remove(source)).backup;
-        earlierBytes += backup.status().uploadedBytes();
-        earlierFailures += backup.status().failures();
-        stopping.put(
-                source.shard,
-                CompletableFuture.runAsync(
-                        backup::close,
-                        Thread.ofPlatform().daemon().name("logkv-backup-stop")::start));
+    /** If no thread can be started, the backup stays listed, and the next poll tries again. */
+    private synchronized void stop(Source source, Executor threads) {
+        ContinuousBackup backup = Objects.requireNonNull(running.get(source)).backup;
+        ContinuousBackup.Status last = backup.status();
+        stopping.put(source.shard, CompletableFuture.runAsync(backup::close, threads));
+        running.remove(source);
+        earlierBytes += last.uploadedBytes();
+        earlierFailures += last.failures();
     }
 
     private static Path directory(LogKV store) {

@@ -66,12 +66,11 @@ final class CompactionJob implements Runnable {
         } catch (InterruptedException _) {
             cancel();
             Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException e) {
             fail(e);
-        } finally {
-            finish();
-            log(status().state().label());
         }
+        finish();
+        log(status().state().label());
     }
 
     /** The log is the operator's record of an erasure. */
@@ -171,6 +170,12 @@ final class CompactionJob implements Runnable {
         if (!state.isActive()) {
             throw new CancellationException();
         }
+    }
+
+    /** Ends a job that could not start, or that an error has ended. */
+    void abort(Throwable cause) {
+        fail(cause);
+        finish();
     }
 
     private void fail(Throwable cause) {

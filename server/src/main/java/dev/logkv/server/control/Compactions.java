@@ -6,6 +6,7 @@ import dev.logkv.server.node.Stores;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.Topology;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class Compactions implements AutoCloseable {
         }
         long id = status.id() + 1;
         var job = new CompactionJob(id, scope, this::targets);
-        Execution.of(call).afterCommit(() -> worker.execute(job));
+        Execution.of(call).afterCommit(() -> Shortage.start(worker, job, job::abort));
         last = job;
         return id;
     }

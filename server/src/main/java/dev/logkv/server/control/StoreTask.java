@@ -6,10 +6,12 @@ import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Shortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,17 @@ import org.jspecify.annotations.Nullable;
  * its results complete.
  */
 final class StoreTask {
+    private static final Executor THREADS =
+            task -> Thread.ofPlatform().daemon().name("logkv-save").start(task);
+
     private final Stores stores;
     private final Executor loop;
     private final Failures failures;
     private final Consumer<LogKV> operation;
+    private final Consumer<@Nullable Throwable> finish = this::finish;
+    private List<CompletableFuture<Boolean>> served = List.of();
     private List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
-    private boolean isRunning;
+
     private boolean hasFailed;
 
     StoreTask(Stores stores, Executor loop, Failures failures, Consumer<LogKV> operation) {
@@ -56,14 +63,25 @@ final class StoreTask {
     }
 
     private void startNext() {
-        if (!isRunning && !waiting.isEmpty()) {
-            List<CompletableFuture<Boolean>> served = waiting;
-            waiting = new ArrayList<>();
-            isRunning = true;
-            var _ =
-                    CompletableFuture.runAsync(
-                                    this::run, Thread.ofVirtual().name("logkv-save")::start)
-                            .whenCompleteAsync((_, failure) -> finish(served, failure), loop);
+        if (served.isEmpty() && !waiting.isEmpty()) {
+            Runnable work =
+                    () -> {
+                        run();
+                        end(null);
+                    };
+            Consumer<Throwable> onFailure = this::end;
+            var later = new ArrayList<CompletableFuture<Boolean>>();
+            served = waiting;
+            waiting = later;
+            Shortage.start(THREADS, work, onFailure);
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        try {
+            loop.execute(() -> Shortage.outlast(finish, failure));
+        } catch (RejectedExecutionException _) {
+            // The server has stopped.
         }
     }
 
@@ -80,15 +98,15 @@ final class StoreTask {
         }
     }
 
-    private void finish(List<CompletableFuture<Boolean>> served, @Nullable Throwable failure) {
-        isRunning = false;
+    private void finish(@Nullable Throwable failure) {
         hasFailed = failure != null;
         if (failure == null) {
             served.forEach(result -> result.complete(true));
         } else {
-            CommandException error = failures.ofCommand(Failures.unwrap(failure));
+            CommandException error = failures.ofCommand(failure);
             served.forEach(result -> result.completeExceptionally(error));
         }
+        served = List.of();
         startNext();
     }
 }

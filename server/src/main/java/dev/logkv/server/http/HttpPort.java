@@ -161,7 +161,7 @@ public final class HttpPort implements AutoCloseable {
         }
         try {
             return page.apply(parts.length == 2 ? parts[1] : "");
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.WARNING, "cannot serve " + path, e);
             return Page.text(HttpResponseStatus.INTERNAL_SERVER_ERROR, e.toString());
         }

@@ -43,7 +43,7 @@ final class LoopProbe {
                             slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
                             slowLog.thresholdMicros());
         } catch (OutOfMemoryError _) {
-            // A periodic task that throws never runs again, and the loop would seem blocked.
+            // The earlier copy stays. That is no reason for the loop to close its connections.
         }
     }
 

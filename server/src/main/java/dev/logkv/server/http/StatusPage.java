@@ -11,6 +11,7 @@ import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * /status.json}. Both run on the HTTP thread, and never wait for the commands' event loop.
  */
 final class StatusPage {
-    private static final System.Logger LOG = System.getLogger(StatusPage.class.getName());
 
     private final Deployment deployment;
     private final Statistics statistics;
@@ -42,7 +42,6 @@ final class StatusPage {
     private final History history = new History();
     private final long startNanos = System.nanoTime();
     private volatile @Nullable LoopProbe probe;
-    private boolean isSamplingFailing;
 
     StatusPage(
             Deployment deployment,
@@ -65,7 +64,10 @@ final class StatusPage {
                         probe()::visit, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
                 httpLoop.scheduleWithFixedDelay(
-                        this::sample, 0, History.SAMPLE_SECONDS, TimeUnit.SECONDS);
+                        Shortage.periodic("sample for the status page", this::sample),
+                        0,
+                        History.SAMPLE_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     /**
@@ -88,24 +90,15 @@ final class StatusPage {
     }
 
     private void sample() {
-        try {
-            Map<Quantity, Double> values = Reading.of(deployment, statistics).quantities();
-            values.put(Quantity.LOOP_DELAY_SECONDS, probe().takeDelayNanos() / 1e9);
-            history.add(
-                    new Interval(
-                            startNanos,
-                            System.nanoTime(),
-                            values,
-                            latencies.requests().counts(),
-                            latencies.commits().counts()));
-            isSamplingFailing = false;
-        } catch (RuntimeException | OutOfMemoryError e) {
-            // A periodic task that throws never runs again.
-            if (!isSamplingFailing) {
-                isSamplingFailing = true;
-                LOG.log(System.Logger.Level.WARNING, "cannot sample for the status page", e);
-            }
-        }
+        Map<Quantity, Double> values = Reading.of(deployment, statistics).quantities();
+        values.put(Quantity.LOOP_DELAY_SECONDS, probe().takeDelayNanos() / 1e9);
+        history.add(
+                new Interval(
+                        startNanos,
+                        System.nanoTime(),
+                        values,
+                        latencies.requests().counts(),
+                        latencies.commits().counts()));
     }
 
     private Status status(History.Range range) {

@@ -308,23 +308,27 @@ final class Dispatcher {
             Client client, Run request, CompletableFuture<Consumer<ReplyBuffer>> later) {
         long bytes = RequestParser.heapBytes(request.arguments());
         client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
-        var _ =
-                later.whenCompleteAsync(
-                        (writer, failure) ->
-                                client.submit(target -> endWait(client, target, writer, failure)),
-                        lane.loop());
+        Outcome.await(
+                later,
+                lane.loop(),
+                failure -> client.submit(target -> endWait(client, target, later, failure)));
     }
 
     private static void endWait(
             Client client,
             Outbox target,
-            Consumer<ReplyBuffer> writer,
+            CompletableFuture<Consumer<ReplyBuffer>> later,
             @Nullable Throwable failure) {
         client.endWait();
         if (failure == null) {
-            target.reply(client, writer);
+            target.reply(client, later.join());
         } else {
-            target.error(client, Text.utf8("ERR " + Failures.unwrap(failure).getMessage()));
+            target.error(
+                    client,
+                    Text.utf8(
+                            failure instanceof OutOfMemoryError
+                                    ? Failures.reply(failure)
+                                    : "ERR " + failure.getMessage()));
         }
         client.wake();
     }

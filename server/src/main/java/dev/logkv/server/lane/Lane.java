@@ -22,6 +22,7 @@ import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.spi.Topology;
@@ -109,6 +110,9 @@ public final class Lane implements Owner {
     private @Nullable Overlay earlierState;
 
     private final ArrayDeque<Runnable> afterOffload = new ArrayDeque<>();
+
+    /** Whether it runs and commits nothing any more. */
+    private boolean isAbandoned;
 
     private boolean sweepDue;
     private boolean lastRoundSwept;
@@ -342,8 +346,8 @@ public final class Lane implements Owner {
 
     public void scheduleRound() {
         if (!busy) {
-            busy = true;
             loop.execute(this::runRound);
+            busy = true;
         }
     }
 
@@ -373,6 +377,22 @@ public final class Lane implements Owner {
     /** Runs no further requests. The current round still commits and replies. */
     public void stop() {
         turns.stop();
+    }
+
+    /**
+     * Drops the current round and all later ones, whose state is unknown after a lack of memory.
+     */
+    public void abandon() {
+        isAbandoned = true;
+    }
+
+    /** Releases what an abandoned lane holds of its store. No thread may still use the lane. */
+    public void discard() {
+        outbox.abandon("OOM the server's heap is exhausted");
+        keyspace.overlay().discardViews();
+        if (earlierState != null) {
+            earlierState.discardViews();
+        }
     }
 
     boolean isOffloaded() {
@@ -455,6 +475,9 @@ public final class Lane implements Owner {
     }
 
     private void runRound() {
+        if (isAbandoned) {
+            return;
+        }
         if (!equals(home) && memory.isExhausted()) {
             memory.postpone(this::runRound);
             return;
@@ -470,14 +493,32 @@ public final class Lane implements Owner {
             beginRound(clock.read(startNanos));
             CacheOnly.run(() -> runCommands(startNanos));
         } catch (RuntimeException | Error e) {
+            abandonIfShortage(e);
             failures.ofCommand(e);
         } finally {
-            // Also if the heap is too full to log the failure.
-            if (offload.isEmpty()) {
-                commitRound();
-            } else {
-                beginOffload();
-            }
+            endCommands();
+        }
+    }
+
+    private void endCommands() {
+        if (isAbandoned) {
+            return;
+        }
+        if (offload.isEmpty()) {
+            commitRound();
+        } else {
+            beginOffload();
+        }
+    }
+
+    /**
+     * A command may be half undone, so the round must not commit. The event loop repairs the rest.
+     */
+    private void abandonIfShortage(Throwable failure) {
+        isAbandoned |= Shortage.of(failure) != null || failure instanceof LinkageError;
+        Shortage.rethrow(failure);
+        if (failure instanceof LinkageError broken) {
+            throw broken;
         }
     }
 
@@ -504,6 +545,9 @@ public final class Lane implements Owner {
 
     private void endOffload() {
         isOffloaded = false;
+        if (isAbandoned) {
+            return;
+        }
         try {
             memory.release(clients.limits().shareBytes());
             Overlay earlier = earlierState;
@@ -514,12 +558,15 @@ public final class Lane implements Owner {
             CacheOnly.run(turns::resumeAfterOffload);
             loaders.flush();
         } catch (RuntimeException | Error e) {
-            clients.all().forEach(clients::kill); // some client has lost a reply or its turn
+            abandonIfShortage(e);
+            clients.killAll(); // some client has lost a reply or its turn
             failures.ofCommand(e);
         } finally {
-            commitRound();
-            while (!afterOffload.isEmpty()) {
-                afterOffload.remove().run();
+            if (!isAbandoned) {
+                commitRound();
+                while (!afterOffload.isEmpty()) {
+                    afterOffload.remove().run();
+                }
             }
         }
     }
@@ -552,9 +599,11 @@ public final class Lane implements Owner {
     }
 
     private long writeDelayMillis() {
-        return Math.max(
-                backend.committer().writeDelayMillis(),
-                evictor == null ? 0 : evictor.writeDelayMillis());
+        return isAbandoned
+                ? 0
+                : Math.max(
+                        backend.committer().writeDelayMillis(),
+                        evictor == null ? 0 : evictor.writeDelayMillis());
     }
 
     /** Eviction continues while writers wait for it, but not while the store itself stalls. */
@@ -624,10 +673,11 @@ public final class Lane implements Owner {
         } catch (RuntimeException | Error e) {
             commit = CompletableFuture.<@Nullable Void>failedFuture(e);
         }
-        var _ =
-                commit.isDone()
-                        ? commit.whenComplete((_, failure) -> afterCommit(failure))
-                        : commit.whenCompleteAsync((_, failure) -> afterCommit(failure), loop);
+        if (commit.isDone()) {
+            afterCommit(Outcome.failureOf(commit));
+        } else {
+            Outcome.await(commit, loop, this::afterCommit);
+        }
     }
 
     private void afterCommit(@Nullable Throwable failure) {
@@ -639,17 +689,22 @@ public final class Lane implements Owner {
     }
 
     private void endRound(@Nullable Throwable failure) {
+        if (isAbandoned) {
+            return;
+        }
         statistics.add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
         roundTimer.endCommit(roundHasEffects, keyspace.now());
         try {
             outbox.send(failure == null ? null : backend.errorsOf(failure));
         } catch (RuntimeException | Error e) {
-            // Some client has lost a reply, and would take the next one for it.
-            clients.all().forEach(clients::kill);
+            abandonIfShortage(e);
+            clients.killAll(); // one has lost a reply, and would take the next one for it
             failures.ofCommand(e);
         } finally {
-            outbox.clear();
-            continueAfter(failure);
+            if (!isAbandoned) {
+                outbox.clear();
+                continueAfter(failure);
+            }
         }
     }
 

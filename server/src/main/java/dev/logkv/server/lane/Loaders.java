@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheOnly;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,28 @@ final class Loaders {
             first = chooseLoader();
         }
         wake(first);
+        if (first == null) {
+            readWithoutLoader();
+        }
+    }
+
+    /** Runs the queued reads on the event loop, if not even one loader could be started. */
+    private void readWithoutLoader() {
+        while (true) {
+            Load load;
+            synchronized (lock) {
+                load = all.isEmpty() && !isClosed ? queued.poll() : null;
+            }
+            if (load == null) {
+                return;
+            }
+            CacheOnly.suspend(() -> load.reads.forEach(Loader::perform));
+            synchronized (lock) {
+                if (addEnded(load)) {
+                    notifyLoop();
+                }
+            }
+        }
     }
 
     /** Starts no further read of a load. This has no effect once it has ended. */
@@ -198,7 +221,7 @@ final class Loaders {
         return all.size() - idle.size() - Math.min(waiting, REPLACED_MAX);
     }
 
-    /** Without any loader, the loads end undone, and the event loop finally reads for itself. */
+    /** Returns null if no thread can be started. */
     private @Nullable Loader start() {
         try {
             var loader = new Loader();
@@ -206,11 +229,6 @@ final class Loaders {
             all.add(loader);
             return loader;
         } catch (OutOfMemoryError _) {
-            while (all.isEmpty() && !queued.isEmpty()) {
-                if (addEnded(queued.remove())) {
-                    notifyLoop();
-                }
-            }
             return null;
         }
     }
@@ -239,17 +257,12 @@ final class Loaders {
         post(loop, endLoads);
     }
 
-    /** Passes a task to the event loop, also if the heap is exhausted for a while. */
+    /** Passes a task to the event loop, unless that has stopped. */
     static void post(Executor loop, Runnable task) {
-        while (true) {
-            try {
-                loop.execute(task);
-                return;
-            } catch (RejectedExecutionException _) {
-                return; // the server has stopped, so no client waits any more
-            } catch (OutOfMemoryError _) {
-                LockSupport.parkNanos(1_000_000);
-            }
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException _) {
+            // No client waits any more.
         }
     }
 

@@ -13,6 +13,7 @@ import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Failures;
+import dev.logkv.server.spi.Shortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -186,11 +187,13 @@ final class Offload {
             try {
                 count += conclude(turn.client, turn.results.get(i), i == 0) ? 1 : 0;
             } catch (RuntimeException | Error e) {
+                Shortage.rethrow(e);
                 clients.kill(turn.client); // it would take the next reply for this one
                 failures.ofCommand(e);
             }
         }
         if (turn.failure != null) {
+            Shortage.rethrow(turn.failure);
             turn.client.disconnect(failures.ofCommand(turn.failure).reply());
         }
         return count;

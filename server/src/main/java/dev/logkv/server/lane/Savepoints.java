@@ -170,8 +170,8 @@ final class Savepoints {
      */
     boolean runInternal(Runnable work) {
         Overlay overlay = keyspace.overlay();
-        overlay.begin();
         keyspace.markUses(false);
+        overlay.begin();
         try {
             work.run();
             overlay.release();
@@ -201,15 +201,15 @@ final class Savepoints {
         long bytes = overlay.bytes();
         long startNanos = timer.nanos();
         overlay.begin();
-        if (spills) {
-            overlay.spillTo(undoLog);
-        } else if (command.has(Flag.GROWS) && maySpill(command)) {
-            overlay.overflowEarly();
-        }
-        keyspace.seedRandom(seed);
-        keyspace.countLookups(command.has(Flag.READONLY));
-        keyspace.markUses(space.evictor() != null && !execution.session().isNoTouch());
         try {
+            if (spills) {
+                overlay.spillTo(undoLog);
+            } else if (command.has(Flag.GROWS) && maySpill(command)) {
+                overlay.overflowEarly();
+            }
+            keyspace.seedRandom(seed);
+            keyspace.countLookups(command.has(Flag.READONLY));
+            keyspace.markUses(space.evictor() != null && !execution.session().isNoTouch());
             reads.run(execution, call, seed);
             if (execution.session().tracker() != null) {
                 tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);

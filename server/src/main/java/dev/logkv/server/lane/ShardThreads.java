@@ -2,10 +2,12 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.measure.BusyThreads;
+import dev.logkv.server.spi.Shortage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The threads that run the {@link Offload}s of all lanes. They start on demand. */
 public final class ShardThreads {
@@ -21,6 +23,9 @@ public final class ShardThreads {
     private final ExecutorService pool;
     private final BusyThreads busy;
     private final int count;
+
+    /** The work that has been passed to {@link #run}, and has not ended. */
+    private final AtomicInteger unfinished = new AtomicInteger();
 
     public ShardThreads(Executor loop, Limits limits, BusyThreads busy) {
         this.loop = loop;
@@ -46,25 +51,41 @@ public final class ShardThreads {
         pool.close();
     }
 
+    /** Waits until no work is queued or running. */
+    public void awaitIdle() {
+        while (unfinished.get() > 0) {
+            Shortage.pause();
+        }
+    }
+
     boolean isEnabled() {
         return count > 0;
     }
 
     /** Runs some work on a thread, and then its continuation on the event loop. */
     void run(Runnable work, Runnable continuation) {
+        Runnable timed =
+                () -> {
+                    busy.begin(System.nanoTime());
+                    try {
+                        work.run();
+                    } finally {
+                        busy.end();
+                    }
+                };
         var isClaimed = new AtomicBoolean();
         Runnable task =
                 () -> {
                     if (!isClaimed.getAndSet(true)) {
                         try {
-                            busy.begin(System.nanoTime());
-                            work.run();
+                            timed.run();
                         } finally {
-                            busy.end();
                             Loaders.post(loop, continuation);
+                            unfinished.decrementAndGet();
                         }
                     }
                 };
+        unfinished.incrementAndGet();
         try {
             pool.execute(task);
         } catch (OutOfMemoryError _) {

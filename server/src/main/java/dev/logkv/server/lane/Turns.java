@@ -9,6 +9,7 @@ import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.node.Failures;
+import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -222,6 +223,7 @@ final class Turns {
             dispatcher.resume(client, next.blocked().request(), next.key());
             client.wake();
         } catch (RuntimeException | Error e) {
+            Shortage.rethrow(e);
             client.disconnect(failures.ofCommand(e).reply());
         }
     }
@@ -297,6 +299,7 @@ final class Turns {
                 client.disconnect(null);
             }
         } catch (RuntimeException | Error e) {
+            Shortage.rethrow(e);
             client.disconnect(failures.ofCommand(e).reply());
         }
         return true;

@@ -58,6 +58,9 @@
  * only after the outermost command, so they never see an undone one. The rest of the round is
  * unaffected.
  *
+ * <p><b>An {@link OutOfMemoryError}</b> outside a savepoint's handler is never caught in a round.
+ * The lane is {@linkplain Lane#abandon abandoned} with its uncommitted writes.
+ *
  * <p><b>A failed commit</b> discards the writes of the whole round, because the overlay was drained
  * and the store is the only copy. Each reply that wrote, or used data after a write, becomes an
  * error; on a leader, each that used data at all. Blocked clients are checked again, since popped

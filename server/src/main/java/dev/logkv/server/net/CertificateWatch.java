@@ -1,6 +1,7 @@
 package dev.logkv.server.net;
 
 import dev.logkv.server.spi.NodeSettings.Credentials;
+import dev.logkv.server.spi.Shortage;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +59,8 @@ public final class CertificateWatch implements AutoCloseable {
     /** Starts the thread, unless there is nothing to watch. */
     public void start() {
         if (!watched.isEmpty()) {
-            var _ = thread.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+            Runnable poll = Shortage.periodic("check the TLS files", this::poll);
+            var _ = thread.scheduleWithFixedDelay(poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -112,21 +114,15 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     synchronized void poll() {
-        try {
-            Instant now = clock.instant();
-            watched.forEach(port -> port.files().poll(now, port.check()));
-            List<String> findings =
-                    Stream.concat(problems().stream(), warnings().stream()).toList();
-            logged.keySet().retainAll(findings);
-            logged.values().removeIf(time -> time.plus(REMINDER).isBefore(now));
-            for (String finding : findings) {
-                if (logged.putIfAbsent(finding, now) == null) {
-                    LOG.log(Level.WARNING, finding);
-                }
+        Instant now = clock.instant();
+        watched.forEach(port -> port.files().poll(now, port.check()));
+        List<String> findings = Stream.concat(problems().stream(), warnings().stream()).toList();
+        logged.keySet().retainAll(findings);
+        logged.values().removeIf(time -> time.plus(REMINDER).isBefore(now));
+        for (String finding : findings) {
+            if (logged.putIfAbsent(finding, now) == null) {
+                LOG.log(Level.WARNING, finding);
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
-            // A periodic task that throws never runs again.
-            LOG.log(Level.WARNING, "cannot check the TLS files", e);
         }
     }
 }

@@ -1,12 +1,13 @@
 package dev.logkv.server.net;
 
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -17,11 +18,11 @@ public final class EventLoops {
 
     private EventLoops() {}
 
-    public static EventLoop start(String threadName) {
-        return new MultiThreadIoEventLoopGroup(1, threads(threadName), handlers()).next();
+    public static SupervisedLoop start(String threadName) {
+        return (SupervisedLoop) new Group(1, threadName).next();
     }
 
-    static ThreadFactory threads(String threadName) {
+    private static ThreadFactory threads(String threadName) {
         return new DefaultThreadFactory(threadName) {
             @Override
             protected Thread newThread(Runnable task, String name) {
@@ -30,12 +31,23 @@ public final class EventLoops {
         };
     }
 
-    static IoHandlerFactory handlers() {
-        return NioIoHandler.newFactory(OrderedSelector.PROVIDER);
+    /** Runs the loop's queued tasks, closes its sockets, and waits for it to end. */
+    public static void stop(EventLoopGroup loops) {
+        var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        // The group's own future would need a new thread to complete.
+        loops.forEach(loop -> loop.terminationFuture().awaitUninterruptibly());
     }
 
-    /** Runs the loop's queued tasks, closes its sockets, and waits for it to end. */
-    public static void stop(EventLoopGroup loop) {
-        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+    /** A group of {@link SupervisedLoop}s. */
+    static class Group extends MultiThreadIoEventLoopGroup {
+        Group(int count, String threadName) {
+            super(count, threads(threadName), NioIoHandler.newFactory(OrderedSelector.PROVIDER));
+        }
+
+        @Override
+        protected IoEventLoop newChild(
+                Executor threads, IoHandlerFactory handlers, Object... arguments) {
+            return new SupervisedLoop(this, threads, handlers);
+        }
     }
 }

@@ -1,7 +1,6 @@
 package dev.logkv.server.net;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadEventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,7 +27,8 @@ final class Handoff {
     private record Entry(Runnable task, Consumer<Throwable> onFailure, long bytes) {}
 
     private final EventLoop sender;
-    private final SingleThreadEventLoop receiver;
+    private final SupervisedLoop receiver;
+    private final Runnable runTasksAfterPoll = this::runTasksAfterPoll;
     private final Queue<Entry> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong addedBytes = new AtomicLong();
     private final AtomicLong doneBytes = new AtomicLong();
@@ -38,7 +38,8 @@ final class Handoff {
 
     Handoff(EventLoop sender, EventLoop receiver) {
         this.sender = sender;
-        this.receiver = (SingleThreadEventLoop) receiver;
+        this.receiver = (SupervisedLoop) receiver;
+        this.receiver.onShortage(_ -> answerSignal());
     }
 
     /**
@@ -64,18 +65,19 @@ final class Handoff {
     /** Has the receiver run the queued tasks, without waiting for the end of the sender's poll. */
     void signal() {
         if (queuedBytes() > 0 && isSignalled.compareAndSet(false, true)) {
-            var _ = submit(receiver, this::runTasksAfterPoll);
+            var _ = submit(receiver, runTasksAfterPoll);
         }
     }
 
     private void runTasksAfterPoll() {
         if (!receiver.isShuttingDown()) {
-            receiver.executeAfterEventLoopIteration(
-                    () -> {
-                        isSignalled.set(false);
-                        runTasks();
-                    });
+            receiver.executeAfterEventLoopIteration(this::answerSignal);
         }
+    }
+
+    private void answerSignal() {
+        isSignalled.set(false);
+        runTasks();
     }
 
     /** Runs the tasks that are queued now. A task may call this again. */
@@ -86,6 +88,7 @@ final class Handoff {
             try {
                 entry.task().run();
             } catch (RuntimeException | Error e) {
+                var _ = receiver.reportIfShortage(e);
                 entry.onFailure().accept(e);
             } finally {
                 doneBytes.addAndGet(entry.bytes());

@@ -3,7 +3,6 @@ package dev.logkv.server.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A few connections thus share one poll and one hand-off, and their requests keep {@linkplain
  * OrderedSelector their order of arrival}, which different threads cannot know.
  */
-final class IoLoops extends MultiThreadIoEventLoopGroup {
+final class IoLoops extends EventLoops.Group {
 
     /** A loop takes this many connections before the next one is used. */
     static final int FEW_CONNECTIONS = 8;
@@ -31,7 +30,7 @@ final class IoLoops extends MultiThreadIoEventLoopGroup {
     private final List<Member> members = new ArrayList<>();
 
     IoLoops(int threads) {
-        super(threads, EventLoops.threads("logkv-io"), EventLoops.handlers());
+        super(threads, "logkv-io");
         forEach(loop -> members.add(new Member((EventLoop) loop, new AtomicInteger())));
     }
 

@@ -48,6 +48,7 @@ public final class Listener {
     private static final long DRAIN_SECONDS = 2;
 
     private final List<Channel> sockets = new CopyOnWriteArrayList<>();
+    private final EventLoop loop;
     private final ServerBootstrap bootstrap;
     private final InetSocketAddress address;
     private final ChannelGroup connections;
@@ -70,7 +71,9 @@ public final class Listener {
             @Nullable Tls tls,
             LongSupplier connectionsMax,
             Consumer<DuplexChannel> protocol) {
+        this.loop = loop;
         var accepted = new DefaultChannelGroup(loop);
+        ((SupervisedLoop) loop).onShortage(_ -> accepted.forEach(Listener::abort));
         var initializer =
                 new ChannelInitializer<DuplexChannel>() {
                     @Override
@@ -183,12 +186,18 @@ public final class Listener {
         return address;
     }
 
+    /**
+     * After a failed accept, Netty pauses for a second, or for good if memory lacks for a timer.
+     */
     public void startAccepting() {
-        sockets.forEach(socket -> socket.config().setAutoRead(true));
+        Runnable accept = () -> sockets.forEach(socket -> socket.config().setAutoRead(true));
+        accept.run();
+        var _ = loop.scheduleWithFixedDelay(accept, 1, 1, TimeUnit.SECONDS);
     }
 
     public void stopAccepting() {
         sockets.forEach(socket -> socket.close().awaitUninterruptibly());
+        sockets.clear();
     }
 
     /** Sends {@link Stop} to all connections, and waits a bounded time for them to close. */

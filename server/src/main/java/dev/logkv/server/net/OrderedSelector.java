@@ -15,6 +15,7 @@ import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,13 @@ final class OrderedSelector extends AbstractSelector {
 
     private final Selector delegate = Selector.open();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
+
+    /** The heap may have filled up while the loop was blocked. */
+    private final Consumer<SelectionKey> collect =
+            key -> {
+                HeapReserve.await();
+                selected.add(key);
+            };
 
     private OrderedSelector() throws IOException {
         super(PROVIDER);
@@ -54,17 +62,17 @@ final class OrderedSelector extends AbstractSelector {
 
     @Override
     public int selectNow() throws IOException {
-        return delegate.selectNow(selected::add);
+        return delegate.selectNow(collect);
     }
 
     @Override
     public int select(long timeoutMillis) throws IOException {
-        return delegate.select(selected::add, timeoutMillis);
+        return delegate.select(collect, timeoutMillis);
     }
 
     @Override
     public int select() throws IOException {
-        return delegate.select(selected::add);
+        return delegate.select(collect);
     }
 
     @Override

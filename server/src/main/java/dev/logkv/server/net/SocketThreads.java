@@ -31,7 +31,7 @@ public final class SocketThreads {
     private final Map<EventLoop, IoThread> ioThreads = new HashMap<>();
 
     /**
-     * Creates the I/O threads, each of which starts with its first connection.
+     * Creates the I/O threads, without starting them.
      *
      * @param count includes the server's loop, as in Redis; so 1 means no I/O threads
      */
@@ -42,7 +42,9 @@ public final class SocketThreads {
         } else {
             group = new IoLoops(count - 1);
             for (var executor : group) {
-                var loop = (EventLoop) executor;
+                var loop = (SupervisedLoop) executor;
+                // The server may have missed some event of a connection.
+                loop.onShortage(((SupervisedLoop) server)::report);
                 ioThreads.put(loop, new IoThread(loop, server));
             }
         }
@@ -53,18 +55,25 @@ public final class SocketThreads {
         return cores <= FEW_CORES ? 1 : Math.min(cores / 2, DEFAULT_COUNT_MAX);
     }
 
+    /** Blocks until the sockets have been given all output so far. Only for the server's loop. */
+    public void passOutput() {
+        ioThreads.values().forEach(IoThread::awaitOutput);
+    }
+
+    /** Starts the threads, so that no connection depends on whether one can be started later. */
+    public void start() {
+        group.forEach(loop -> ((SupervisedLoop) loop).start());
+    }
+
     /** Calls an action, with the cause if there is one, whenever one of the loops ends. */
     public void onTermination(Consumer<@Nullable Throwable> action) {
-        server.terminationFuture().addListener(end -> action.accept(end.cause()));
-        for (EventLoop loop : ioThreads.keySet()) {
-            loop.terminationFuture().addListener(end -> action.accept(end.cause()));
-        }
+        ((SupervisedLoop) server).onEnd(action);
+        ioThreads.keySet().forEach(loop -> ((SupervisedLoop) loop).onEnd(action));
     }
 
     /** Waits until the sockets have been given all output so far. Not for the server's loop. */
     public void awaitOutput() {
-        server.submit(() -> ioThreads.values().forEach(IoThread::awaitOutput))
-                .awaitUninterruptibly();
+        server.submit(this::passOutput).awaitUninterruptibly();
     }
 
     /** Ends the I/O threads, which closes their connections. The server's loop keeps running. */

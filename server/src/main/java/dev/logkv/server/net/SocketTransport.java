@@ -154,6 +154,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        closing = true; // also if the rest fails
+        var _ = ((SupervisedLoop) channel.eventLoop()).reportIfShortage(cause);
         LOG.log(
                 cause instanceof IOException || cause.getCause() instanceof SSLException
                         ? System.Logger.Level.DEBUG
@@ -200,13 +202,23 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         if (written.isDone()) {
             sent(written, bytes);
         } else {
-            written.addListener(_ -> sent(written, bytes));
+            written.addListener(_ -> sentLater(written, bytes));
+        }
+    }
+
+    /** Netty would only log a listener's failure. */
+    private void sentLater(ChannelFuture written, int bytes) {
+        try {
+            sent(written, bytes);
+        } catch (RuntimeException | Error e) {
+            channel.pipeline().fireExceptionCaught(e);
         }
     }
 
     private void sent(ChannelFuture written, int bytes) {
         piecesInFlight--;
         if (!written.isSuccess()) {
+            var _ = ((SupervisedLoop) channel.eventLoop()).reportIfShortage(written.cause());
             abort(); // later output must not follow a gap
         } else if (client != null) {
             client.sent(bytes);

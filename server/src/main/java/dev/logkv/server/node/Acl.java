@@ -13,6 +13,7 @@ import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.connection.Transport;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.spi.Shortage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -132,13 +133,19 @@ public final class Acl {
                 reloading
                         .handleAsync(
                                 (_, _) -> source.read(),
-                                task -> Thread.ofVirtual().name("logkv-acl").start(task))
-                        .thenApplyAsync(next -> replace(next, requester), loop);
+                                task -> Thread.ofPlatform().daemon().name("logkv-acl").start(task))
+                        .thenApplyAsync(
+                                next -> {
+                                    // No client may keep its former permissions.
+                                    Shortage.outlast(each -> replace(each, requester), next);
+                                    return next;
+                                },
+                                loop);
         reloading = result;
         return result;
     }
 
-    private Users replace(Users next, Client requester) {
+    private void replace(Users next, Client requester) {
         users = next;
         for (Client client : clients.active()) {
             if (!client.session().isAuthenticated() || client.transport().isInProcess()) {
@@ -155,7 +162,6 @@ public final class Acl {
             }
         }
         LOG.log(System.Logger.Level.INFO, "reloaded the ACL file");
-        return next;
     }
 
     private boolean keepsSubscriptions(Client client, User user) {

@@ -5,6 +5,7 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.ScriptException;
+import dev.logkv.server.spi.Shortage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -29,6 +30,8 @@ public final class Failures {
             case LogKVException.Corruption e -> "CORRUPT " + e.getMessage();
             case LogKVException.ReadOnly e -> "MISCONF " + e.getMessage();
             case LogKVException e -> "IOERR " + e.getMessage();
+            case OutOfMemoryError e when Shortage.isOfThreads(e) ->
+                    "OOM the server cannot start a thread";
             case OutOfMemoryError _ -> "OOM the server's heap is exhausted";
             default -> "ERR internal error: " + failure;
         };

@@ -66,6 +66,9 @@ public final class Monitors {
     void remove(Client client) {
         client.session().setMonitoring(false);
         monitors.remove(client);
+        if (monitors.isEmpty()) {
+            unsent.setLength(0); // the task that sends them may have failed
+        }
     }
 
     private void append(String line) {

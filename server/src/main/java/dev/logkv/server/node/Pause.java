@@ -72,8 +72,8 @@ public final class Pause {
     public void stallIfNeeded(LongSupplier delayMillis) {
         long millis = isStalled ? 0 : delayMillis.getAsLong();
         if (millis > 0) {
-            isStalled = true;
             var _ = loop.schedule(() -> checkStall(delayMillis), millis, TimeUnit.MILLISECONDS);
+            isStalled = true;
         }
     }
 

@@ -35,7 +35,6 @@ public final class Admission implements Intake {
     private final Statistics statistics;
     private final Failures failures;
     private final Lanes lanes;
-    private final Owner home;
     private final @Nullable Router router;
     private final boolean hasScripts;
     private final long transactionBytesMax;
@@ -57,13 +56,12 @@ public final class Admission implements Intake {
         this.failures = failures;
         this.hasScripts = hasScripts;
         this.lanes = lanes;
-        home = lanes.home();
         router = lanes.router();
     }
 
     @Override
     public Owner home() {
-        return home;
+        return lanes.home();
     }
 
     @Override
@@ -208,7 +206,7 @@ public final class Admission implements Intake {
                 router.checkQueued(client, request);
             }
             transaction.add(command, request.arguments(), transactionBytesMax);
-            return new Pending(QUEUED, current == null ? home : current);
+            return new Pending(QUEUED, current == null ? home() : current);
         } catch (CommandException e) {
             // Only a pipeline continues without knowing that its keys are not watched. Any other
             // connection may return to a pool, whose next user does not expect an abort.
@@ -232,6 +230,6 @@ public final class Admission implements Intake {
         } else if (transaction != null) {
             transaction.fail();
         }
-        return new Pending(new Refusal(error), current == null ? home : current);
+        return new Pending(new Refusal(error), current == null ? home() : current);
     }
 }

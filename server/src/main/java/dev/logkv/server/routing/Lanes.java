@@ -40,10 +40,9 @@ public final class Lanes {
     private record Shard(Lane lane, ReplicaBackend backend) {}
 
     private final Node node;
-    private final CommitMemory memory;
-    private final Parking parking;
+    private final CommandTable commands;
+    private final Backend homeBackend;
     private final ShardThreads threads;
-    private final Lane home;
     private final @Nullable LogKV store;
     private final @Nullable Leaders leaders;
     private final @Nullable Switchover switchover;
@@ -54,6 +53,11 @@ public final class Lanes {
 
     private final Set<Lane> detached = new HashSet<>();
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+    // A restart replaces these.
+    private CommitMemory memory;
+    private Parking parking;
+    private Lane home;
 
     /** Null until a standalone server serves reads beside a large command. */
     private @Nullable Lane readers;
@@ -69,22 +73,15 @@ public final class Lanes {
      */
     public Lanes(Node node, CommandTable commands, Backend homeBackend) {
         this.node = node;
+        this.commands = commands;
+        this.homeBackend = homeBackend;
         store = homeBackend.store();
         Cluster cluster = node.cluster();
         leaders = cluster == null ? null : new Leaders(cluster, node.clock());
-        memory = new CommitMemory(node.loop(), node.limits().commandBytesMax());
-        parking =
-                new Parking(
-                        node.loop(),
-                        commands,
-                        node.statistics(),
-                        node.limits().commandBytesMax(),
-                        cluster != null || homeBackend.committer().syncs(),
-                        this::ofKey);
+
         threads = new ShardThreads(node.loop(), node.limits(), node.statistics().busyThreads());
-        home = new Lane(node, homeBackend, memory, parking, threads, null, this::becameIdle);
+        createHome();
         home.checkLayout();
-        all.add(home);
         String sentinelName = node.sentinelName();
         switchover =
                 sentinelName == null || cluster == null || leaders == null
@@ -99,6 +96,22 @@ public final class Lanes {
         // Blocked clients whose keys became ready during the pause are served then. The sweep
         // comes first, or frequent write stalls would starve it.
         node.pause().onEnd(() -> all.forEach(Lane::scheduleSweep));
+    }
+
+    private void createHome() {
+        int commandBytesMax = node.limits().commandBytesMax();
+        boolean syncs = node.cluster() != null || homeBackend.committer().syncs();
+        memory = new CommitMemory(node.loop(), commandBytesMax);
+        parking =
+                new Parking(
+                        node.loop(),
+                        commands,
+                        node.statistics(),
+                        commandBytesMax,
+                        syncs,
+                        this::ofKey);
+        home = new Lane(node, homeBackend, memory, parking, threads, null, this::becameIdle);
+        all.add(home);
     }
 
     /** Commits the layout marker of a new keyspace, and starts the periodic work. */
@@ -126,6 +139,45 @@ public final class Lanes {
                             }
                         });
         return stopped;
+    }
+
+    /**
+     * Ends all lanes without committing their rounds, and closes all connections, since any may
+     * have lost a reply, a message or its turn. Repeating this is harmless.
+     */
+    public void abandon() {
+        all.forEach(Lane::abandon);
+        if (readers != null) {
+            readers.abandon();
+        }
+        node.clients()
+                .dismissAll(
+                        "OOM the server's heap is exhausted, so it closes this connection; a write without a reply may or may not have been stored");
+    }
+
+    /**
+     * Replaces the {@linkplain #abandon abandoned} lanes of a standalone server. The new one knows
+     * only the store, as after a crash, and so undoes a command that was committed in part.
+     */
+    public void restart() {
+        threads.awaitIdle();
+        parking.close();
+        if (readers != null) {
+            readers.discard();
+            readers = null;
+        }
+        home.discard();
+        all.clear();
+        createHome();
+        if (stopRequested) {
+            beginStop();
+        }
+    }
+
+    /** Refuses connections, and lets {@link #stop} complete without the abandoned lanes. */
+    public void halt() {
+        node.clients().refuseNew();
+        stopped.complete(null);
     }
 
     /** Waits for the threads of shards, replies and disk reads, after the event loop has ended. */
@@ -267,7 +319,7 @@ public final class Lanes {
             leaders.retry();
         }
         if (!stopping) {
-            node.loop().execute(node.clients()::closeIdle); // a failure must not end the ticks
+            node.loop().execute(node.clients()::closeIdle); // a failure must not skip the sweep
             node.loop().execute(node.clients()::closeStalled);
             node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }

@@ -289,22 +289,23 @@ public final class Overlay {
     /** Closes the innermost savepoint and keeps its writes. */
     public void release() {
         isSpilling = false;
-        Savepoint closed = savepoints.removeLast();
-        if (savepoints.isEmpty()) {
+        if (savepoints.size() == 1) {
             undoLog.clear();
         } else {
             // Otherwise a transaction would retain every version of a key that it overwrites.
-            long outer = savepoints.getLast().serial();
-            undoLog.subList(closed.undoCount(), undoLog.size())
+            long outer = savepoints.get(savepoints.size() - 2).serial();
+            undoLog.subList(savepoints.getLast().undoCount(), undoLog.size())
                     .removeIf(undo -> undo.restoresStateSince(outer));
         }
+        savepoints.removeLast(); // only now, since the caller rolls it back after a failure
     }
 
     /** Closes the innermost savepoint and undoes its writes. */
     public void rollBack() {
         Savepoint closed = savepoints.removeLast();
         while (undoLog.size() > closed.undoCount()) {
-            undoLog.removeLast().apply();
+            undoLog.getLast().apply();
+            undoLog.removeLast(); // after a failure, the enclosing savepoint tries again
         }
         bytes = closed.bytes();
         grows = closed.grows();
@@ -446,7 +447,8 @@ public final class Overlay {
         }
     }
 
-    private void discardViews() {
+    /** Releases the cursors and the snapshot, and drops the pending writes. */
+    public void discardViews() {
         try (SharedSnapshot _ = snapshot) {
             for (BucketView view : buckets.values()) {
                 view.park(null);

@@ -1,0 +1,240 @@
+package dev.logkv.server.net;
+
+import dev.logkv.server.spi.Shortage;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event loop that survives an {@link OutOfMemoryError}.
+ *
+ * <p>Such an error can end a task at any allocation, so nothing is known about the state that the
+ * task was changing. The loop therefore runs nothing else until its <i>repairs</i> have discarded
+ * that state, and repeats them until memory suffices. The {@link HeapReserve} makes this rare.
+ *
+ * <p>A periodic task continues after any failure, and another thread that submits a task waits for
+ * memory instead of losing it.
+ */
+public final class SupervisedLoop extends SingleThreadIoEventLoop {
+    private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
+    private static final Runnable NOTHING = () -> {};
+
+    private final List<Consumer<OutOfMemoryError>> repairs = new CopyOnWriteArrayList<>();
+    private final List<Periodic> periodics = new CopyOnWriteArrayList<>();
+    private final Consumer<Runnable> enqueue = super::addTask;
+    private final Runnable runPolled = this::runPolled;
+
+    /** The failure that awaits a repair. */
+    private volatile @Nullable OutOfMemoryError damage;
+
+    private volatile Consumer<@Nullable Throwable> onEnd = _ -> {};
+
+    // Confined to the loop.
+    private @Nullable OutOfMemoryError repairing;
+    private @Nullable Runnable polled;
+
+    SupervisedLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory handlers) {
+        super(parent, threads, handlers);
+        Shortage.outlast(_ -> HeapReserve.await(), this); // initializes both while memory lasts
+    }
+
+    /**
+     * Adds a repair, which runs on the loop after the earlier ones. Repeating it must be harmless.
+     * If it fails for another reason than memory, the loop ends.
+     */
+    public void onShortage(Consumer<OutOfMemoryError> repair) {
+        repairs.add(repair);
+    }
+
+    /** Returns the failure for which the repairs are running, or null. Only for the loop. */
+    public @Nullable OutOfMemoryError repairing() {
+        return repairing;
+    }
+
+    /** Has the repairs run before the next task. Any thread may call this; it does not allocate. */
+    void report(OutOfMemoryError shortage) {
+        damage = shortage;
+        wakeup(inEventLoop());
+    }
+
+    /**
+     * Sets who learns of the loop's end, with the cause if there is one. A listener of its
+     * termination would need a new thread.
+     */
+    void onEnd(Consumer<@Nullable Throwable> action) {
+        onEnd = action;
+    }
+
+    /** Starts the thread, which Netty would leave to the first task. */
+    void start() {
+        execute(NOTHING);
+    }
+
+    /** The task cannot be cancelled, because a repair schedules it again. */
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(
+            Runnable task, long initialDelay, long delay, TimeUnit unit) {
+        Runnable reporting =
+                () -> {
+                    try {
+                        task.run();
+                    } catch (OutOfMemoryError e) {
+                        report(e);
+                    }
+                };
+        var periodic =
+                new Periodic(Shortage.periodic("run a periodic task", reporting), delay, unit);
+        ScheduledFuture<?> first = periodic.schedule(initialDelay);
+        periodics.add(periodic);
+        return first;
+    }
+
+    @Override
+    protected void run() {
+        while (true) {
+            try {
+                super.run();
+                Shortage.outlast(onEnd, null);
+                return;
+            } catch (RuntimeException | Error e) {
+                if (!reportIfShortage(e)) {
+                    Shortage.outlast(onEnd, e);
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    protected int runIo() {
+        repairIfDamaged();
+        return super.runIo();
+    }
+
+    @Override
+    protected void addTask(Runnable task) {
+        if (!inEventLoop()) {
+            Shortage.outlast(enqueue, task);
+            return;
+        }
+        try {
+            super.addTask(task);
+        } catch (OutOfMemoryError e) {
+            report(e); // the caller may be a future, which would swallow it
+            throw e;
+        }
+    }
+
+    /** Netty would only log a task's failure. One wrapper serves all tasks, to save allocations. */
+    @Override
+    protected @Nullable Runnable pollTask() {
+        polled = super.pollTask();
+        return polled == null ? null : runPolled;
+    }
+
+    private void runPolled() {
+        Runnable task = Objects.requireNonNull(polled);
+        polled = null;
+        HeapReserve.await();
+        repairIfDamaged();
+        try {
+            task.run();
+            if (task instanceof ScheduledFuture<?> timer
+                    && !timer.isCancelled()
+                    && timer.cause() != null) {
+                failed(timer.cause());
+            }
+        } catch (RuntimeException | Error e) {
+            failed(e);
+        }
+    }
+
+    private void failed(Throwable failure) {
+        if (reportIfShortage(failure) || isShuttingDown()) {
+            return;
+        }
+        if (failure instanceof LinkageError) {
+            end(failure); // an earlier shortage has broken that code for good
+        } else {
+            LOG.log(System.Logger.Level.ERROR, "a task of an event loop has failed", failure);
+        }
+    }
+
+    private void end(Throwable cause) {
+        var _ = shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        LOG.log(System.Logger.Level.ERROR, "an event loop cannot continue", cause);
+    }
+
+    /** Reports a failure if it is a shortage, and returns whether it is. */
+    boolean reportIfShortage(Throwable failure) {
+        OutOfMemoryError shortage = Shortage.of(failure);
+        if (shortage != null) {
+            report(shortage);
+        }
+        return shortage != null;
+    }
+
+    private void repairIfDamaged() {
+        for (OutOfMemoryError cause = damage; cause != null; cause = damage) {
+            damage = null;
+            repairing = cause;
+            try {
+                Shortage.awaitMemory();
+                repair(cause);
+            } catch (RuntimeException | Error e) {
+                if (Shortage.of(e) == null) {
+                    end(e);
+                } else if (!isShuttingDown()) {
+                    damage = cause;
+                    Shortage.pause();
+                }
+            } finally {
+                repairing = null;
+            }
+        }
+    }
+
+    private void repair(OutOfMemoryError cause) {
+        for (Consumer<OutOfMemoryError> repair : repairs) {
+            repair.accept(cause);
+        }
+        if (!isShuttingDown()) {
+            for (Periodic periodic : periodics) {
+                var _ = periodic.schedule(periodic.delay); // Netty's queues may have lost it
+            }
+        }
+        LOG.log(
+                System.Logger.Level.ERROR,
+                Thread.currentThread().getName() + " has closed its connections after " + cause,
+                cause);
+    }
+
+    private final class Periodic {
+        private final Runnable task;
+        private final long delay;
+        private final TimeUnit unit;
+        private @Nullable ScheduledFuture<?> timer;
+
+        Periodic(Runnable task, long delay, TimeUnit unit) {
+            this.task = task;
+            this.delay = delay;
+            this.unit = unit;
+        }
+
+        ScheduledFuture<?> schedule(long initialDelay) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timer = SupervisedLoop.super.scheduleWithFixedDelay(task, initialDelay, delay, unit);
+            return timer;
+        }
+    }
+}
