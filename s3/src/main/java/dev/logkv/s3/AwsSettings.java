@@ -47,12 +47,12 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
         }
         for (String name :
                 List.of("aws_access_key_id", "aws_secret_access_key", "aws_session_token")) {
-            if (profile.getOrDefault(name, "").matches("[\"'].*[\"']")) {
+            if (profile.getOrDefault(name, "").matches("[\"'].*[\"']|.*[^ -~].*")) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "the AWS profile's "
                                 + name
-                                + " is enclosed in quotes, which count as part of it");
+                                + " has quotes or characters beyond ASCII, which count as part of it");
             }
         }
         return new AwsSettings(System.getenv(), profile);

@@ -213,7 +213,11 @@ public final class LogKVServer implements AutoCloseable {
             port.start(loop);
         }
         Consumer<@Nullable Throwable> endNode = this::endNode;
-        var _ = core.ended().whenComplete((_, failure) -> Shortage.outlast(endNode, failure));
+        var _ =
+                core.ended()
+                        .whenComplete(
+                                (_, failure) ->
+                                        Shortage.<@Nullable Throwable>outlast(endNode, failure));
         sockets.onTermination(this::endLoop);
     }
 

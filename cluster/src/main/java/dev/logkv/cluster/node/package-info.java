@@ -47,6 +47,7 @@
  * store is replaced. Any other failure of the tick or of a replica, such as a log that cannot be
  * written, stops the whole node through {@code ClusterNode.fail}. Raft tolerates a member that has
  * stopped, but not one that continues with a state it cannot vouch for. An exhausted heap is such a
- * failure. A thread that cannot be started is one only inside Ratis; the tick tries again.
+ * failure. A thread that cannot be started is one only inside Ratis; the node's own tasks try
+ * again.
  */
 package dev.logkv.cluster.node;

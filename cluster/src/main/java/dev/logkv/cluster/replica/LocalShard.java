@@ -233,6 +233,13 @@ public final class LocalShard {
                 problems.warn(shard + ": " + e.getMessage());
             }
             return RETRY_MILLIS;
+        } catch (OutOfMemoryError e) {
+            // A group that has started in part cannot be started again.
+            if (current == null || !Shortage.isOfThreads(e)) {
+                throw e;
+            }
+            problems.warn(shard + ": cannot start a thread, and will try again: " + e.getMessage());
+            return RETRY_MILLIS;
         }
     }
 

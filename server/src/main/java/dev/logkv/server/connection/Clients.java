@@ -136,8 +136,8 @@ public final class Clients {
     }
 
     /**
-     * Sends an error at once to each connection that has all of its output so far, and so cannot be
-     * in the middle of a reply. It closes all.
+     * Closes all connections. Those that have all of their output so far, and so cannot be in the
+     * middle of a reply, first get an error.
      */
     public void dismissAll(String error) {
         byte[] bytes = Outbox.encodeError(error);

@@ -31,7 +31,6 @@ final class StoreTask {
     private final Consumer<@Nullable Throwable> finish = this::finish;
     private List<CompletableFuture<Boolean>> served = List.of();
     private List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
-
     private boolean hasFailed;
 
     StoreTask(Stores stores, Executor loop, Failures failures, Consumer<LogKV> operation) {
@@ -79,7 +78,7 @@ final class StoreTask {
 
     private void end(@Nullable Throwable failure) {
         try {
-            loop.execute(() -> Shortage.outlast(finish, failure));
+            loop.execute(() -> Shortage.<@Nullable Throwable>outlast(finish, failure));
         } catch (RejectedExecutionException _) {
             // The server has stopped.
         }

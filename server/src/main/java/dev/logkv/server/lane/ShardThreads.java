@@ -80,8 +80,8 @@ public final class ShardThreads {
                         try {
                             timed.run();
                         } finally {
-                            Loaders.post(loop, continuation);
                             unfinished.decrementAndGet();
+                            Loaders.post(loop, continuation);
                         }
                     }
                 };

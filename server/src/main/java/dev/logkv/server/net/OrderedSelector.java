@@ -29,12 +29,7 @@ final class OrderedSelector extends AbstractSelector {
     private final Selector delegate = Selector.open();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
 
-    /** The heap may have filled up while the loop was blocked. */
-    private final Consumer<SelectionKey> collect =
-            key -> {
-                HeapReserve.await();
-                selected.add(key);
-            };
+    private final Consumer<SelectionKey> collect = this::collect;
 
     private OrderedSelector() throws IOException {
         super(PROVIDER);
@@ -84,6 +79,12 @@ final class OrderedSelector extends AbstractSelector {
     @Override
     protected void implCloseSelector() throws IOException {
         delegate.close();
+    }
+
+    /** The heap may have filled up while the loop was blocked. */
+    private void collect(SelectionKey key) {
+        HeapReserve.await();
+        selected.add(key);
     }
 
     /** Opens ordered selectors, and the JDK's own channels. */

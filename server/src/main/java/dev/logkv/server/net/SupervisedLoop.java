@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SupervisedLoop extends SingleThreadIoEventLoop {
     private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
-    private static final Runnable NOTHING = () -> {};
 
     private final List<Consumer<OutOfMemoryError>> repairs = new CopyOnWriteArrayList<>();
     private final List<Periodic> periodics = new CopyOnWriteArrayList<>();
@@ -75,7 +74,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
 
     /** Starts the thread, which Netty would leave to the first task. */
     void start() {
-        execute(NOTHING);
+        execute(() -> {});
     }
 
     /** The task cannot be cancelled, because a repair schedules it again. */
@@ -102,11 +101,11 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
         while (true) {
             try {
                 super.run();
-                Shortage.outlast(onEnd, null);
+                Shortage.<@Nullable Throwable>outlast(onEnd, null);
                 return;
             } catch (RuntimeException | Error e) {
                 if (!reportIfShortage(e)) {
-                    Shortage.outlast(onEnd, e);
+                    Shortage.<@Nullable Throwable>outlast(onEnd, e);
                     throw e;
                 }
             }
