@@ -140,6 +140,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     private long round(boolean isLast) {
         long began = scheduler.millis();
         try {
+            scheduler.checkMemory();
             if (unreported instanceof Throwable failure) {
                 describe(failure);
             }

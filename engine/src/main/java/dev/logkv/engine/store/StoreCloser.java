@@ -110,6 +110,7 @@ final class StoreCloser {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
+            parts.environment().scheduler().checkMemory();
             closeOnce(false);
             warnOfFailure();
             return Scheduler.DONE;

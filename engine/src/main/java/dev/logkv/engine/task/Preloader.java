@@ -41,6 +41,7 @@ public final class Preloader implements Scheduler.Step {
             return DELAY_MILLIS;
         }
         try (InputStream list = Preloader.class.getResourceAsStream(LIST)) {
+            OutOfMemory.checkReserve();
             if (list != null) {
                 new String(list.readAllBytes(), StandardCharsets.UTF_8)
                         .lines()

@@ -165,6 +165,9 @@ public interface Scheduler {
      */
     void pause(long nanos);
 
+    /** Throws {@link OutOfMemoryError} if the heap is too full to begin background work. */
+    default void checkMemory() {}
+
     /**
      * Returns the time of a monotonic clock, in milliseconds since an arbitrary origin. It is
      * independent of the wall clock, and the delays of steps are measured on it.

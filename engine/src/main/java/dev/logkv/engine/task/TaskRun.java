@@ -117,6 +117,7 @@ final class TaskRun implements Scheduler.Step {
         begin();
         long delayMillis;
         try {
+            scheduler.checkMemory();
             delayMillis = task.run();
         } catch (Throwable t) {
             return failed(t);

@@ -78,6 +78,7 @@ public final class ThreadScheduler implements Scheduler {
         if (Thread.currentThread() instanceof EngineThread) {
             return action.call();
         }
+        checkMemory();
         Call<T> call = new Call<>(action, threads);
         Worker worker = start(name, call);
         Error starvation = null;
@@ -200,6 +201,11 @@ public final class ThreadScheduler implements Scheduler {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public void checkMemory() {
+        OutOfMemory.checkReserve();
     }
 
     @Override

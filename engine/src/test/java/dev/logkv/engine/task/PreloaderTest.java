@@ -26,13 +26,9 @@ final class PreloaderTest {
     private static final Pattern OMITTED =
             Pattern.compile("\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded");
 
-    /**
-     * The shortage test itself, and JDK classes that a small program first meets in a flush or a
-     * read.
-     */
+    /** JDK classes that a small program first meets in a flush or a read. */
     private static final List<String> OTHERS =
             List.of(
-                    OutOfMemory.class.getName(),
                     "java.lang.ScopedValue$Cache",
                     "java.lang.ScopedValue$Snapshot",
                     "java.lang.System$Logger$Level",
