@@ -13,6 +13,11 @@ public final class Bytes {
 
     private Bytes() {}
 
+    /** Copies a byte range into an array. */
+    public static void copy(MemorySegment source, long offset, byte[] target, int to, int count) {
+        MemorySegment.copy(source, Layouts.U8, offset, target, to, count);
+    }
+
     /** Returns a copy of a byte range, which is usually in native memory. */
     public static byte[] copy(MemorySegment source, long offset, int count) {
         byte[] copy = new byte[count];

@@ -38,16 +38,17 @@ public final class KeyHash {
     /** Returns the hash of a key in a segment. */
     public static long of(long seed, int bucket, MemorySegment bytes, long offset, int length) {
         long hash = start(seed, bucket, length);
-        int at = 0;
-        for (; at + 8 <= length; at += 8) {
-            hash = step(hash, bytes.get(Layouts.U64, offset + at));
+        for (int at = 0; at < length; at += Long.BYTES) {
+            hash = step(hash, Segments.word(bytes, offset + at, length - at));
         }
-        if (at < length) {
-            long rest = 0;
-            for (int i = length - 1; i >= at; i--) {
-                rest = (rest << 8) | (bytes.get(Layouts.U8, offset + i) & 0xff);
-            }
-            hash = step(hash, rest);
+        return finish(hash);
+    }
+
+    /** Returns the hash of a key that is given as its {@linkplain Segments#word words}. */
+    public static long ofWords(long seed, int bucket, long[] words, int length) {
+        long hash = start(seed, bucket, length);
+        for (int i = 0; i * Long.BYTES < length; i++) {
+            hash = step(hash, words[i]);
         }
         return finish(hash);
     }

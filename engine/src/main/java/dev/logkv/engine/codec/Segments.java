@@ -31,4 +31,27 @@ public final class Segments {
                 ? NATIVE.cast(bytes).get(Layouts.U64, offset)
                 : bytes.get(Layouts.U64, offset);
     }
+
+    /**
+     * Returns up to eight bytes as a little-endian number, padded with zeros. It takes one access
+     * and no branch on the length, unless the bytes are at the very end of the segment.
+     *
+     * @param length at least 0; bytes beyond the first eight are ignored
+     */
+    public static long word(MemorySegment bytes, long offset, int length) {
+        if (offset > bytes.byteSize() - Long.BYTES) {
+            return lastWord(bytes, offset, length);
+        }
+        int halfShift =
+                Math.min(length, Long.BYTES) * (Byte.SIZE / 2); // a shift by 64 does nothing
+        return u64(bytes, offset) & ~(-1L << halfShift << halfShift);
+    }
+
+    private static long lastWord(MemorySegment bytes, long offset, int length) {
+        long word = 0;
+        for (int i = Math.min(length, Long.BYTES) - 1; i >= 0; i--) {
+            word = word << Byte.SIZE | (u8(bytes, offset + i) & 0xff);
+        }
+        return word;
+    }
 }

@@ -40,18 +40,6 @@ public final class Varint {
         return at;
     }
 
-    /** Writes a value and returns the offset after it. */
-    public static long write(MemorySegment target, long offset, long value) {
-        long rest = value;
-        long at = offset;
-        while (rest > 0x7f) {
-            target.set(Layouts.U8, at++, (byte) (rest | 0x80));
-            rest >>>= 7;
-        }
-        target.set(Layouts.U8, at++, (byte) rest);
-        return at;
-    }
-
     /**
      * Reads an {@code int} from validated bytes. The result is never negative, even if they are
      * corrupt.
@@ -102,6 +90,12 @@ public final class Varint {
      * @return the value, or -1 if no valid, shortest encoding ends within the input
      */
     public static long readLongChecked(MemorySegment source, long offset, long end) {
+        long word = offset <= end - Long.BYTES ? Segments.u64(source, offset) : TOP_BITS;
+        long lasts = ~word & TOP_BITS;
+        if (lasts != 0) {
+            long value = packed(word & (lasts ^ (lasts - 1)) & ~TOP_BITS);
+            return bytes(value) == Long.numberOfTrailingZeros(lasts) / Byte.SIZE + 1 ? value : -1;
+        }
         long value = 0;
         for (int i = 0; i < LONG_BYTES_MAX && offset + i < end; i++) {
             byte next = Segments.u8(source, offset + i);

@@ -1,14 +1,11 @@
 package dev.logkv.engine.compaction;
 
-import dev.logkv.LogKV;
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Keys;
+import dev.logkv.engine.entry.LastKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +39,8 @@ public final class Retention {
     private final boolean anyDeletions;
     private final Tally tally = new Tally();
 
-    /**
-     * A copy of the previous operation's key, whose own bytes may be invalid once the next
-     * operation arrives.
-     */
-    private final MemorySegment key = Arena.ofAuto().allocate(LogKV.KEY_BYTES_MAX, Long.BYTES);
-
-    private int keyBytes;
-    private int bucket = -1;
+    /** The previous operation's own bytes may be invalid once the next operation arrives. */
+    private final LastKey lastKey = new LastKey();
 
     /** Sequence number of the last operation. */
     private long lastSequence;
@@ -107,7 +98,7 @@ public final class Retention {
         int stripe = stripes.of(sequence);
         Fate fate;
         if (startsKey(operation)) {
-            remember(operation);
+            lastKey.advance();
             fate = decideAlone(operation, sequence, stripe);
         } else if (sequence >= lastSequence) {
             throw new IllegalStateException(
@@ -140,17 +131,7 @@ public final class Retention {
      * @throws IllegalStateException if its key sorts before the previous key
      */
     public boolean startsKey(Operation operation) {
-        int order = Integer.compare(operation.bucket(), bucket);
-        if (order == 0) {
-            order =
-                    Keys.compare(
-                            operation.bytes(),
-                            operation.keyOffset(),
-                            operation.keyBytes(),
-                            key,
-                            0,
-                            keyBytes);
-        }
+        int order = lastKey.offer(operation);
         if (order < 0) {
             throw new IllegalStateException("operations are not in key order");
         }
@@ -249,11 +230,5 @@ public final class Retention {
                         operation.keyBytes(),
                         stripes.end(stripe))
                 > sequence;
-    }
-
-    private void remember(Operation operation) {
-        bucket = operation.bucket();
-        keyBytes = operation.keyBytes();
-        MemorySegment.copy(operation.bytes(), operation.keyOffset(), key, 0, keyBytes);
     }
 }

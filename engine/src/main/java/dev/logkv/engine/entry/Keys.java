@@ -18,14 +18,7 @@ public final class Keys {
      * keys that differ in length or are longer than eight bytes.
      */
     public static long prefix(MemorySegment bytes, long offset, int length) {
-        if (length >= Long.BYTES) {
-            return Long.reverseBytes(Segments.u64(bytes, offset));
-        }
-        long prefix = 0;
-        for (int i = 0; i < length; i++) {
-            prefix |= (Segments.u8(bytes, offset + i) & 0xffL) << (56 - 8 * i);
-        }
-        return prefix;
+        return Long.reverseBytes(Segments.word(bytes, offset, Math.max(0, length)));
     }
 
     /** Returns the first eight bytes of a key as a big-endian number, padded with zeros. */
@@ -56,21 +49,10 @@ public final class Keys {
             MemorySegment right,
             long rightOffset,
             int length) {
-        // Adjacent keys nearly always differ in their last word, which needs no loop.
-        int last = length - Long.BYTES;
-        if (last >= 0
-                && Segments.u64(left, leftOffset + last)
-                        != Segments.u64(right, rightOffset + last)) {
-            return false;
-        }
-        int at = 0;
-        for (; at + Long.BYTES <= length; at += Long.BYTES) {
-            if (Segments.u64(left, leftOffset + at) != Segments.u64(right, rightOffset + at)) {
-                return false;
-            }
-        }
-        for (; at < length; at++) {
-            if (Segments.u8(left, leftOffset + at) != Segments.u8(right, rightOffset + at)) {
+        // Backwards, because adjacent keys nearly always differ in their last word.
+        for (int at = (length - 1) & -Long.BYTES; at >= 0; at -= Long.BYTES) {
+            if (Segments.word(left, leftOffset + at, length - at)
+                    != Segments.word(right, rightOffset + at, length - at)) {
                 return false;
             }
         }
@@ -173,18 +155,14 @@ public final class Keys {
             long rightOffset,
             int rightLength) {
         int length = Math.min(leftLength, rightLength);
-        int at = 0;
-        for (; at + Long.BYTES <= length; at += Long.BYTES) {
+        for (int at = 0; at < length; at += Long.BYTES) {
             long difference =
-                    Segments.u64(left, leftOffset + at) ^ Segments.u64(right, rightOffset + at);
+                    Segments.word(left, leftOffset + at, length - at)
+                            ^ Segments.word(right, rightOffset + at, length - at);
             if (difference != 0) {
-                return at + Long.numberOfTrailingZeros(difference) / 8;
+                return at + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
             }
         }
-        while (at < length
-                && Segments.u8(left, leftOffset + at) == Segments.u8(right, rightOffset + at)) {
-            at++;
-        }
-        return at;
+        return length;
     }
 }

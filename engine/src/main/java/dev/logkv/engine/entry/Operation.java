@@ -1,7 +1,7 @@
 package dev.logkv.engine.entry;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import java.lang.foreign.MemorySegment;
@@ -199,19 +199,11 @@ public final class Operation {
         return count;
     }
 
-    /** Writes the header, with the given kind, and the key. */
-    public void writeHead(MemorySegment target, long offset, byte kind) {
-        target.set(Layouts.U8, offset, kind);
-        long at = Varint.write(target, offset + 1, bucket);
-        at = Varint.write(target, at, keyBytes);
-        if (OperationKind.hasValue(kind)) {
-            at = Varint.write(target, at, valueBytes);
-            if (OperationKind.expires(kind)) {
-                target.set(Layouts.U64, at, expiryMillis);
-                at += Long.BYTES;
-            }
-        }
-        MemorySegment.copy(bytes, keyOffset, target, at, keyBytes);
+    /** Writes the header, with the given kind, and the key. Returns the index after them. */
+    public int writeHead(byte[] target, int index, byte kind) {
+        int at = writeHeader(target, index, kind, bucket, keyBytes, valueBytes, expiryMillis);
+        Bytes.copy(bytes, keyOffset, target, at, keyBytes);
+        return at + keyBytes;
     }
 
     /** Returns whether this is a put that has not expired at the given time. */
@@ -291,27 +283,37 @@ public final class Operation {
             byte[] key,
             int valueBytes,
             long expiryMillis) {
+        int at = writeHeader(target, index, kind, bucket, key.length, valueBytes, expiryMillis);
+        System.arraycopy(key, 0, target, at, key.length);
+        return at + key.length;
+    }
+
+    private static int writeHeader(
+            byte[] target,
+            int index,
+            byte kind,
+            int bucket,
+            int keyBytes,
+            int valueBytes,
+            long expiryMillis) {
         target[index] = kind;
-        boolean isCommon = kind == OperationKind.PUT && (bucket | key.length | valueBytes) < 0x80;
-        if (isCommon) { // each varint takes one byte; see commonHead
-            target[index + 1] = (byte) bucket;
-            target[index + 2] = (byte) key.length;
+        if (kind == OperationKind.PUT && (bucket | keyBytes | valueBytes) < 0x80) {
+            target[index + 1] = (byte) bucket; // each varint takes one byte; see commonHead
+            target[index + 2] = (byte) keyBytes;
             target[index + 3] = (byte) valueBytes;
-            System.arraycopy(key, 0, target, index + 4, key.length);
-            return index + 4 + key.length;
+            return index + 4;
         }
         int at = Varint.write(target, index + 1, bucket);
-        at = Varint.write(target, at, key.length);
-        if (kind != OperationKind.DELETE) {
+        at = Varint.write(target, at, keyBytes);
+        if (OperationKind.hasValue(kind)) {
             at = Varint.write(target, at, valueBytes);
-            if (kind == OperationKind.PUT_EXPIRING) {
+            if (OperationKind.expires(kind)) {
                 for (int i = 0; i < Long.BYTES; i++) {
                     target[at++] = (byte) (expiryMillis >>> (8 * i));
                 }
             }
         }
-        System.arraycopy(key, 0, target, at, key.length);
-        return at + key.length;
+        return at;
     }
 
     /**
@@ -340,6 +342,11 @@ public final class Operation {
      * @return the end offset, at most {@code to}, or -1 if the bytes are malformed
      */
     public static long tabledEndChecked(MemorySegment bytes, long from, long to) {
+        long head = commonHead(bytes, from);
+        if (head != 0 && hasLongValue(head) == valueBytesOf(head) >= 0x80) {
+            long end = from + headBytesOf(head) + keyBytesOf(head) + valueBytesOf(head);
+            return end <= to ? end : -1;
+        }
         boolean known = OperationKind.isTabled(Segments.u8(bytes, from));
         return known ? endChecked(bytes, from, to) : -1;
     }

@@ -38,10 +38,9 @@ public final class ValuePointer {
         return bytes.get(Layouts.U32, at + CHECKSUM);
     }
 
-    public static void write(
-            MemorySegment bytes, long at, long segment, long offset, int checksum) {
-        bytes.set(Layouts.U64, at, segment);
-        bytes.set(Layouts.U32, at + OFFSET, (int) offset);
-        bytes.set(Layouts.U32, at + CHECKSUM, checksum);
+    public static void write(byte[] bytes, int at, long segment, long offset, int checksum) {
+        Layouts.U64_IN_ARRAY.set(bytes, at, segment);
+        Layouts.U32_IN_ARRAY.set(bytes, at + OFFSET, (int) offset);
+        Layouts.U32_IN_ARRAY.set(bytes, at + CHECKSUM, checksum);
     }
 }

@@ -79,19 +79,6 @@ public final class FileOutput implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /**
-     * Returns the section's offset in the {@linkplain #buffer buffer}, which is negative if part of
-     * it was already written. Call this before the section is checksummed.
-     */
-    public long sectionInBuffer() {
-        return sectionStart - written;
-    }
-
-    /** Truncates the section, which must be entirely in the buffer and not yet checksummed. */
-    public void shortenSection(int bytes) {
-        filled = (int) sectionInBuffer() + bytes;
-    }
-
     /** Returns the buffer. {@link #reserve} and {@link #append} may replace it. */
     public MemorySegment buffer() {
         return buffer;
@@ -135,6 +122,17 @@ public final class FileOutput implements AutoCloseable {
             }
             int count = (int) Math.min(length - done, buffer.byteSize() - filled);
             MemorySegment.copy(source, from + done, buffer, filled, count);
+            filled += count;
+            done += count;
+        }
+    }
+
+    /** Appends a part of an array. */
+    public void append(byte[] source, int from, int length) throws IOException {
+        for (int done = 0; done < length; ) {
+            int count = Math.min(length - done, RESERVED_BYTES_MAX);
+            int at = reserve(count);
+            view.clear().put(at, source, from + done, count);
             filled += count;
             done += count;
         }

@@ -218,6 +218,9 @@ public final class Segment {
      *
      * <p>A record's timestamp is never earlier than its predecessor's, even if the clock goes back.
      *
+     * <p>This method is deliberately long, so that the JIT compiler does not inline it into each of
+     * its callers; see docs/internals/design/decisions.md.
+     *
      * @param target the mapping, or a buffer that is written to the file later. It needs room for a
      *     terminator of {@link RecordFormat#HEADER_BYTES} zeros after the record, or fewer at the
      *     end of the segment
@@ -242,12 +245,28 @@ public final class Segment {
         }
         boolean isMapped = target == bytes;
         if (isMapped) {
-            claim(bytes, offset, offset + length + markBytes);
+            // Dirty every page first, which makes the file system reserve its space. A full disk
+            // then fails the append before any of the record is written. The first byte is zero,
+            // and the others are beyond the end of the log.
+            long page = offset;
+            do {
+                bytes.set(Layouts.U8, page, (byte) 0);
+                page = (page & -MappedStores.PAGE_BYTES) + MappedStores.PAGE_BYTES;
+            } while (page < offset + length + markBytes);
+            MappedReads.settle();
         }
         int checksum;
         try {
-            // The terminator goes first, so that the record never exists without it.
-            markEnd(target, targetOffset + length, markBytes);
+            // The terminator goes first, so that the record never exists without it. It hides the
+            // stale bytes of a recycled file.
+            long end = targetOffset + length;
+            if (markBytes == RecordFormat.HEADER_BYTES) {
+                target.set(Layouts.U64, end, 0);
+                target.set(Layouts.U64, end + Long.BYTES, 0);
+                target.set(Layouts.U32, end + 2 * Long.BYTES, 0);
+            } else {
+                target.asSlice(end, markBytes).copyFrom(MemorySegment.ofArray(new byte[markBytes]));
+            }
             checksum =
                     record.copyTo(
                             target,
@@ -261,7 +280,7 @@ public final class Segment {
                                     : RecordFormat.DURABLE_UNKNOWN);
             MappedReads.settle();
         } catch (InternalError fault) {
-            // A page was written back after claim(), and there is no space to dirty it again.
+            // A page was written back in between, and there is no space to dirty it again.
             if (isMapped) {
                 MappedStores.clear(bytes, offset, offset + length + markBytes);
                 checkCleared(bytes.get(Layouts.U32, offset + RecordFormat.LENGTH));
@@ -292,24 +311,6 @@ public final class Segment {
         follow(scanner);
         MappedStores.clear(bytes, usedBytes, usedBytes + endMarkBytes(usedBytes));
         return scanner.nextSequence();
-    }
-
-    /**
-     * Dirties every page that a record will occupy, which makes the file system reserve their
-     * space. A full disk then fails the append before any of the record is written.
-     *
-     * @param from the end of the log, where the byte is zero
-     * @param to the end of the range to be written; the content after {@code from} is irrelevant
-     * @throws InternalError if there is no space
-     */
-    private static void claim(MemorySegment bytes, long from, long to) {
-        bytes.set(Layouts.U8, from, (byte) 0);
-        for (long at = (from & -MappedStores.PAGE_BYTES) + MappedStores.PAGE_BYTES;
-                at < to;
-                at += MappedStores.PAGE_BYTES) {
-            bytes.set(Layouts.U8, at, (byte) 0);
-        }
-        MappedReads.settle();
     }
 
     /**
@@ -363,19 +364,6 @@ public final class Segment {
     private static void checkCleared(int recordBytes) {
         if (recordBytes != 0) {
             throw new IllegalStateException("cannot roll back a failed append to the log");
-        }
-    }
-
-    /** Writes the zero terminator over any stale bytes of a recycled file. */
-    private static void markEnd(MemorySegment target, long at, int bytes) {
-        if (bytes == RecordFormat.HEADER_BYTES) {
-            target.set(Layouts.U64, at, 0);
-            target.set(Layouts.U64, at + Long.BYTES, 0);
-            target.set(Layouts.U32, at + 2 * Long.BYTES, 0);
-        } else {
-            for (int i = 0; i < bytes; i++) {
-                target.set(Layouts.U8, at + i, (byte) 0);
-            }
         }
     }
 

@@ -142,7 +142,9 @@ public final class Memtable implements AutoCloseable {
         long at = from;
         while (at < to) {
             operation.at(log, at);
-            reserve();
+            if (count.getPlain() * MemtableLayout.ENTRY_BYTES == entries.byteSize()) {
+                growEntries(entries.byteSize());
+            }
             boolean isRange = operation.kind() == OperationKind.DELETE_RANGE;
             int bucket = isRange ? BucketOrders.NO_BUCKET : operation.bucket();
             if (bucket != lastBucket) {
@@ -398,25 +400,39 @@ public final class Memtable implements AutoCloseable {
         return MemtableLayout.offsetOf(MemtableLayout.get(entries, number));
     }
 
+    /**
+     * Adds the current operation to the hash table. This method is deliberately long, so that the
+     * JIT compiler does not inline it into each of its callers.
+     */
     private void add(long offset) {
+        if (MemtableLayout.isFull(keys, slots.byteSize() / MemtableLayout.SLOT_BYTES)) {
+            growSlots();
+        }
         int number = count.getPlain();
         MemorySegment slots = this.slots;
         long slotCount = slots.byteSize() / MemtableLayout.SLOT_BYTES;
-        long tag = MemtableLayout.tag(hashOfOperation());
+        long hash =
+                KeyHash.of(
+                        hashSeed,
+                        operation.bucket(),
+                        log,
+                        operation.keyOffset(),
+                        operation.keyBytes());
+        long tag = MemtableLayout.tag(hash);
         long position = MemtableLayout.home(tag, slotCount);
-        long slot = MemtableLayout.get(slots, position);
-        while (slot != 0 && !(MemtableLayout.tagOf(slot) == tag && isOnSameKey(slot))) {
-            if (++position == slotCount) {
-                position = 0;
+        long slot;
+        while ((slot = MemtableLayout.get(slots, position)) != 0) {
+            if (MemtableLayout.tagOf(slot) == tag) {
+                long newest = MemtableLayout.get(entries, MemtableLayout.linkOf(slot) - 1);
+                if (candidate.at(log, MemtableLayout.offsetOf(newest)).isOnKeyOf(operation)) {
+                    longBytes -= candidate.valueBytes() >= longFrom ? candidate.inlineBytes() : 0;
+                    break;
+                }
             }
-            slot = MemtableLayout.get(slots, position);
+            position = position + 1 == slotCount ? 0 : position + 1;
         }
-        if (slot == 0) {
-            keys++;
-        } else {
-            longBytes -= longBytes(candidate);
-        }
-        longBytes += longBytes(operation);
+        keys += slot == 0 ? 1 : 0;
+        longBytes += operation.valueBytes() >= longFrom ? operation.inlineBytes() : 0;
         MemtableLayout.set(
                 entries, number, MemtableLayout.entry(MemtableLayout.linkOf(slot), offset));
         MemtableLayout.setRelease(slots, position, MemtableLayout.slot(tag, number + 1L));
@@ -431,32 +447,6 @@ public final class Memtable implements AutoCloseable {
         hasRangeDeletions = true;
         MemtableLayout.set(entries, number, MemtableLayout.entry(0, offset));
         count.setRelease(number + 1);
-    }
-
-    private long longBytes(Operation operation) {
-        return operation.valueBytes() >= longFrom ? operation.inlineBytes() : 0;
-    }
-
-    private long hashOfOperation() {
-        return KeyHash.of(
-                hashSeed, operation.bucket(), log, operation.keyOffset(), operation.keyBytes());
-    }
-
-    private boolean isOnSameKey(long slot) {
-        long newest = MemtableLayout.get(entries, MemtableLayout.linkOf(slot) - 1);
-        candidate.at(log, MemtableLayout.offsetOf(newest));
-        return candidate.isOnKeyOf(operation);
-    }
-
-    /** Makes room for one more entry and one more key. */
-    private void reserve() {
-        long entriesBytes = entries.byteSize();
-        if (count.getPlain() * MemtableLayout.ENTRY_BYTES == entriesBytes) {
-            growEntries(entriesBytes);
-        }
-        if (MemtableLayout.isFull(keys, slots.byteSize() / MemtableLayout.SLOT_BYTES)) {
-            growSlots();
-        }
     }
 
     private void growEntries(long entriesBytes) {

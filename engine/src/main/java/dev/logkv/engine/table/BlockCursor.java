@@ -154,6 +154,12 @@ final class BlockCursor {
         return true;
     }
 
+    /** Moves to the entry with an index, whatever is left to visit. */
+    void moveTo(int number) {
+        entry = entryAt(number);
+        operation.at(bytes, EntryLayout.operation(bytes, entry));
+    }
+
     Operation operation() {
         return operation;
     }
@@ -173,7 +179,7 @@ final class BlockCursor {
     }
 
     /** Returns the offset of an entry within the current block. */
-    private int offset(int number) {
+    int offset(int number) {
         return Segments.u16(bytes, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
     }
 

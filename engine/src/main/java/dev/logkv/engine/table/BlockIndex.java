@@ -39,14 +39,16 @@ final class BlockIndex {
      *
      * @throws LogKVException.Corruption if the index is corrupt
      */
-    BlockIndex(CachedFile file, TableFooter footer) {
+    BlockIndex(CachedFile file, TableFooter footer, boolean isFresh) {
         this(
                 null,
                 new WarmPages(file, footer.indexOffset()),
                 file.mapping().asSlice(footer.indexOffset(), footer.indexBytes()),
                 footer);
         verify(file.mapping(), footer, file.name());
-        checkParts(footer, file.name());
+        if (!isFresh) { // only a file from elsewhere can be malformed under a valid checksum
+            checkParts(footer, file.name());
+        }
     }
 
     private void checkParts(TableFooter footer, String name) {

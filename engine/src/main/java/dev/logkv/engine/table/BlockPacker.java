@@ -1,10 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
-import java.lang.foreign.MemorySegment;
+import dev.logkv.engine.fs.FileOutput;
+import java.io.IOException;
 import java.util.Arrays;
 
 /** Turns a finished block into its compressed form, see {@link PackedBlock}. Not thread-safe. */
@@ -16,87 +15,109 @@ final class BlockPacker {
     private static final int GAIN_MIN = 8;
 
     private final BlockCompressor compressor;
-    private final Operation operation = new Operation();
     private final byte[] header = new byte[PackedBlock.HEADER_BYTES_MAX];
 
-    // Scratch arrays of equal length.
-    private byte[] plain = {};
-    private byte[] packed = {};
-    private byte[] keys = {};
-    private byte[] values = {};
+    // For each entry: its sequence number, and the offsets of its header, key, value and end.
+    private final long[] sequences;
+    private final int[] heads;
+    private final int[] keyStarts;
+    private final int[] valueStarts;
+    private final int[] ends;
 
-    BlockPacker(BlockCompressor compressor) {
+    // Scratch arrays of equal length.
+    private byte[] packed = {};
+    private byte[] compressed = {};
+
+    BlockPacker(BlockCompressor compressor, int entriesMax) {
         this.compressor = compressor;
+        this.sequences = new long[entriesMax];
+        this.heads = new int[entriesMax];
+        this.keyStarts = new int[entriesMax];
+        this.valueStarts = new int[entriesMax];
+        this.ends = new int[entriesMax];
+    }
+
+    /** Records where the parts of an entry are, so that the block need not be decoded. */
+    void note(int entry, long sequence, int head, int headBytes, int keyBytes, int end) {
+        sequences[entry] = sequence;
+        heads[entry] = head;
+        keyStarts[entry] = head + headBytes;
+        valueStarts[entry] = head + headBytes + keyBytes;
+        ends[entry] = end;
     }
 
     /**
-     * Compresses a block in place, if that is worthwhile.
+     * Writes the compressed form of a block, if that is worthwhile, and returns whether it has.
      *
-     * @param start the offset of the block in the buffer
-     * @return the new length of the block, or -1 if it is unchanged
+     * @param plain the entries
+     * @param dataBytes their length, including the array of their offsets
      */
-    int compress(MemorySegment buffer, long start, int dataBytes, int entries) {
+    boolean write(byte[] plain, int dataBytes, int entries, FileOutput output) throws IOException {
         reserve(dataBytes + entries * Varint.LONG_BYTES_MAX);
-        MemorySegment.copy(buffer, Layouts.U8, start, plain, 0, dataBytes);
-        int headsBytes = 0;
-        int keysBytes = 0;
-        int valuesBytes = 0;
-        long previous = 0;
-        int previousKey = 0;
-        int previousKeyEnd = 0;
-        int at = 0;
+        int headsEnd = packHeads(plain, entries);
+        int keysEnd = packKeys(plain, entries, headsEnd);
+        int valuesEnd = keysEnd;
         for (int i = 0; i < entries; i++) {
-            long sequence = Varint.readLong(buffer, start + at);
-            int head = at + Varint.bytes(sequence);
-            operation.at(buffer, start + head);
-            int key = (int) (operation.keyOffset() - start);
-            int value = key + operation.keyBytes();
-            at = (int) (operation.end() - start);
-            int differs = Arrays.mismatch(plain, previousKey, previousKeyEnd, plain, key, value);
-            int shared = differs < 0 ? value - key : differs;
-
-            headsBytes = Varint.write(packed, headsBytes, PackedBlock.delta(previous, sequence));
-            headsBytes = append(head, key, packed, headsBytes);
-            keysBytes = append(key + shared, value, keys, Varint.write(keys, keysBytes, shared));
-            valuesBytes = append(value, at, values, valuesBytes);
-            previous = sequence;
-            previousKey = key;
-            previousKeyEnd = value;
+            valuesEnd = append(plain, valueStarts[i], ends[i], valuesEnd);
         }
-        int packedBytes = headsBytes + keysBytes + valuesBytes;
-        if (packedBytes > IndexLayout.COMPRESSED_BYTES_MAX) {
-            return -1;
-        }
-        System.arraycopy(keys, 0, packed, headsBytes, keysBytes);
-        System.arraycopy(values, 0, packed, headsBytes + keysBytes, valuesBytes);
-        int compressedBytes = compressor.compress(packed, packedBytes, plain);
+        int compressedBytes =
+                valuesEnd > IndexLayout.COMPRESSED_BYTES_MAX
+                        ? -1
+                        : compressor.compress(packed, valuesEnd, compressed);
         if (compressedBytes < 0) {
-            return -1;
+            return false;
         }
         int headerBytes = 0;
-        for (int length : new int[] {headsBytes, keysBytes, valuesBytes, compressedBytes}) {
+        for (int length :
+                new int[] {headsEnd, keysEnd - headsEnd, valuesEnd - keysEnd, compressedBytes}) {
             headerBytes = Varint.write(header, headerBytes, length);
         }
         if (headerBytes + compressedBytes > dataBytes - dataBytes / GAIN_MIN) {
-            return -1;
+            return false;
         }
-        MemorySegment.copy(header, 0, buffer, Layouts.U8, start, headerBytes);
-        MemorySegment.copy(plain, 0, buffer, Layouts.U8, start + headerBytes, compressedBytes);
-        return headerBytes + compressedBytes;
+        output.append(header, 0, headerBytes);
+        output.append(compressed, 0, compressedBytes);
+        return true;
     }
 
-    private int append(int from, int end, byte[] target, int to) {
-        System.arraycopy(plain, from, target, to, end - from);
+    private int packHeads(byte[] plain, int entries) {
+        int to = 0;
+        for (int i = 0; i < entries; i++) {
+            to =
+                    Varint.write(
+                            packed,
+                            to,
+                            PackedBlock.delta(i == 0 ? 0 : sequences[i - 1], sequences[i]));
+            to = append(plain, heads[i], keyStarts[i], to);
+        }
+        return to;
+    }
+
+    private int packKeys(byte[] plain, int entries, int start) {
+        int to = start;
+        int previous = 0;
+        int previousEnd = 0;
+        for (int i = 0; i < entries; i++) {
+            int key = keyStarts[i];
+            int end = valueStarts[i];
+            int differs = Arrays.mismatch(plain, previous, previousEnd, plain, key, end);
+            int shared = differs < 0 ? end - key : differs;
+            to = append(plain, key + shared, end, Varint.write(packed, to, shared));
+            previous = key;
+            previousEnd = end;
+        }
+        return to;
+    }
+
+    private int append(byte[] plain, int from, int end, int to) {
+        System.arraycopy(plain, from, packed, to, end - from);
         return to + end - from;
     }
 
     private void reserve(int bytes) {
-        if (plain.length < bytes) {
-            int length = bytes + bytes / 4;
-            plain = new byte[length];
-            packed = new byte[length];
-            keys = new byte[length];
-            values = new byte[length];
+        if (packed.length < bytes) {
+            packed = new byte[bytes + bytes / 4];
+            compressed = new byte[packed.length];
         }
     }
 }

@@ -8,6 +8,8 @@ import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Loss;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -167,7 +169,6 @@ final class BlockSearch {
                 break;
             }
             blocks++;
-            at += IndexLayout.DESCRIPTOR_BYTES;
         }
         descriptorsEndWithFile = at > file.byteSize() - IndexLayout.DESCRIPTOR_BYTES;
         return blocks;
@@ -323,11 +324,11 @@ final class BlockSearch {
     /** Builds an index of the blocks, without separators. */
     private static MemorySegment index(List<Block> blocks) {
         MemorySegment index = MemorySegment.ofArray(new byte[blocks.size() * INDEX_BYTES_OF_BLOCK]);
-        long at = IndexLayout.descriptors(blocks.size());
+        ByteBuffer target = index.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+        target.position((int) IndexLayout.descriptors(blocks.size()));
         for (Block block : blocks) {
             IndexLayout.writeDescriptor(
-                    index,
-                    at,
+                    target,
                     block.offset(),
                     0,
                     block.storedBytes(),
@@ -335,7 +336,6 @@ final class BlockSearch {
                     block.checksum(),
                     block.entries(),
                     block.compression());
-            at += IndexLayout.DESCRIPTOR_BYTES;
         }
         return index;
     }

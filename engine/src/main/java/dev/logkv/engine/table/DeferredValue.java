@@ -2,7 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
-import java.lang.foreign.MemorySegment;
 
 /**
  * What a {@linkplain Table#scan scan} returns instead of a large value that is expensive to read: a
@@ -40,7 +39,7 @@ public final class DeferredValue {
         return entries.operation();
     }
 
-    static void write(MemorySegment bytes, long at, long table, int block) {
+    static void write(byte[] bytes, int at, long table, int block) {
         ValuePointer.write(bytes, at, ~table, block, 0);
     }
 }

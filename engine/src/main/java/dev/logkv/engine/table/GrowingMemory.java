@@ -1,7 +1,11 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.fs.FileOutput;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * An append-only buffer in native memory, reallocated when it has to grow. Confined to the thread
@@ -9,51 +13,52 @@ import java.lang.foreign.MemorySegment;
  */
 final class GrowingMemory implements AutoCloseable {
 
-    private Arena arena;
-    private MemorySegment bytes;
-    private long size;
+    /** The longest buffer that the JDK maps. */
+    private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
+
+    private Arena arena = Arena.ofConfined();
+
+    /** A view, because that is cheaper than the segment to interpret and to compile. */
+    private ByteBuffer bytes;
 
     /**
      * @param capacity initial capacity in bytes, at least 1
      */
-    GrowingMemory(long capacity) {
-        arena = Arena.ofConfined();
-        bytes = arena.allocate(capacity);
+    GrowingMemory(int capacity) {
+        bytes = allocate(arena, capacity);
     }
 
-    /**
-     * Appends space for {@code count} bytes, which the caller must fill, and returns its offset.
-     */
-    long extend(long count) {
-        long from = size;
-        if (from + count > bytes.byteSize()) {
-            grow(from + count);
+    /** Returns a little-endian buffer, to which the caller appends up to {@code count} bytes. */
+    ByteBuffer append(int count) {
+        if (count > bytes.remaining()) {
+            grow(count);
         }
-        size = from + count;
-        return from;
-    }
-
-    private void grow(long needed) {
-        Arena larger = Arena.ofConfined();
-        MemorySegment copy = larger.allocate(Math.max(needed, 2 * bytes.byteSize()));
-        MemorySegment.copy(bytes, 0, copy, 0, size);
-        arena.close();
-        arena = larger;
-        bytes = copy;
-    }
-
-    void clear() {
-        size = 0;
-    }
-
-    /** Returns the memory, which is valid until the next {@link #extend}. */
-    MemorySegment bytes() {
         return bytes;
     }
 
+    private void grow(int count) {
+        int needed = Math.addExact(bytes.position(), count);
+        Arena larger = Arena.ofConfined();
+        ByteBuffer copy =
+                allocate(
+                        larger,
+                        Math.clamp(2L * bytes.capacity(), needed, Math.max(needed, BYTES_MAX)));
+        bytes = copy.put(bytes.flip());
+        arena.close();
+        arena = larger;
+    }
+
+    private static ByteBuffer allocate(Arena owner, int capacity) {
+        return owner.allocate(capacity).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    }
+
     /** Returns the number of bytes in use. */
-    long size() {
-        return size;
+    int size() {
+        return bytes.position();
+    }
+
+    void writeTo(FileOutput output) throws IOException {
+        output.append(MemorySegment.ofBuffer(bytes.slice(0, size())), 0, size());
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.logkv.engine.table;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Builds the block index of a table while its blocks are written. Confined to the thread that
@@ -24,16 +23,15 @@ final class IndexBuilder implements AutoCloseable {
 
     /** Returns the size of the index so far, in bytes. */
     long bytes() {
-        return fences.size() + descriptors.size() + separators.size();
+        return (long) fences.size() + descriptors.size() + separators.size();
     }
 
     /** Starts a block with its separator, which is a prefix of the block's first key. */
-    void startBlock(int bucket, MemorySegment key, long keyOffset, int keyBytes) {
-        long fence = fences.extend(IndexLayout.FENCE_BYTES);
-        long prefix = Keys.prefix(key, keyOffset, keyBytes);
-        IndexLayout.writeFence(fences.bytes(), fence, prefix, bucket, keyBytes);
-        separator = separators.extend(keyBytes);
-        MemorySegment.copy(key, keyOffset, separators.bytes(), separator, keyBytes);
+    void startBlock(int bucket, byte[] key) {
+        IndexLayout.writeFence(
+                fences.append(IndexLayout.FENCE_BYTES), Keys.prefix(key), bucket, key.length);
+        separator = separators.size();
+        separators.append(key.length).put(key);
         blocks++;
     }
 
@@ -45,10 +43,9 @@ final class IndexBuilder implements AutoCloseable {
             int checksum,
             int entries,
             byte compression) {
-        long descriptor = descriptors.extend(IndexLayout.DESCRIPTOR_BYTES);
+
         IndexLayout.writeDescriptor(
-                descriptors.bytes(),
-                descriptor,
+                descriptors.append(IndexLayout.DESCRIPTOR_BYTES),
                 offset,
                 separator,
                 storedBytes,
@@ -64,10 +61,10 @@ final class IndexBuilder implements AutoCloseable {
      * @param pageChecksums the checksums of the locator's pages
      */
     void writeTo(FileOutput output, GrowingMemory pageChecksums) throws IOException {
-        output.append(fences.bytes(), 0, fences.size());
-        output.append(descriptors.bytes(), 0, descriptors.size());
-        output.append(pageChecksums.bytes(), 0, pageChecksums.size());
-        output.append(separators.bytes(), 0, separators.size());
+        fences.writeTo(output);
+        descriptors.writeTo(output);
+        pageChecksums.writeTo(output);
+        separators.writeTo(output);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 
 /**
  * The layout of a table's block index, which gives the key range and file location of each data
@@ -65,10 +66,9 @@ final class IndexLayout {
         return pageChecksums(blocks) + LocatorLayout.pages(locatorLines) * Integer.BYTES;
     }
 
-    static void writeFence(MemorySegment bytes, long fence, long prefix, int bucket, int keyBytes) {
-        bytes.set(Layouts.U64, fence, prefix);
-        bytes.set(Layouts.U32, fence + BUCKET, bucket);
-        bytes.set(Layouts.U32, fence + KEY_BYTES, keyBytes);
+    /** Appends a fence to a little-endian buffer. */
+    static void writeFence(ByteBuffer target, long prefix, int bucket, int keyBytes) {
+        target.putLong(prefix).putInt(bucket).putInt(keyBytes);
     }
 
     static long prefix(MemorySegment bytes, long fence) {
@@ -83,9 +83,9 @@ final class IndexLayout {
         return bytes.get(Layouts.U16, fence + KEY_BYTES) & 0xffff;
     }
 
+    /** Appends a descriptor to a little-endian buffer. */
     static void writeDescriptor(
-            MemorySegment bytes,
-            long descriptor,
+            ByteBuffer target,
             long offset,
             long separator,
             int storedBytes,
@@ -93,13 +93,8 @@ final class IndexLayout {
             int checksum,
             int entries,
             byte compression) {
-        bytes.set(Layouts.U64, descriptor, offset);
-        bytes.set(Layouts.U64, descriptor + SEPARATOR, separator);
-        bytes.set(Layouts.U32, descriptor + STORED_BYTES, storedBytes);
-        bytes.set(Layouts.U32, descriptor + DATA_BYTES, dataBytes);
-        bytes.set(Layouts.U32, descriptor + CHECKSUM, checksum);
-        bytes.set(Layouts.U16, descriptor + ENTRIES, (short) entries);
-        bytes.set(Layouts.U16, descriptor + COMPRESSION, compression);
+        target.putLong(offset).putLong(separator).putInt(storedBytes).putInt(dataBytes);
+        target.putInt(checksum).putShort((short) entries).putShort(compression);
     }
 
     static long offset(MemorySegment bytes, long descriptor) {

@@ -93,10 +93,9 @@ final class LargeEntries {
                 Varint.bytes(head.sequence()) + operation.headBytes(kind) + operation.keyBytes();
         byte[] stub =
                 new byte[pointer + (hasValue ? ValuePointer.BYTES : 0) + EntryLayout.OFFSET_BYTES];
-        MemorySegment bytes = MemorySegment.ofArray(stub);
-        operation.writeHead(bytes, Varint.write(bytes, 0, head.sequence()), kind);
+        operation.writeHead(stub, Varint.write(stub, 0, head.sequence()), kind);
         if (hasValue) {
-            DeferredValue.write(bytes, pointer, table, block);
+            DeferredValue.write(stub, pointer, table, block);
         }
         return stub;
     }

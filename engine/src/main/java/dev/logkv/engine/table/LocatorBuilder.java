@@ -1,9 +1,8 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.ReadSink;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,40 +12,36 @@ import java.util.List;
  */
 final class LocatorBuilder implements AutoCloseable {
 
-    /** Memory per key until the locator is built: its hash and its entry address. */
-    private static final int KEY_BYTES = 2 * Long.BYTES;
-
-    /** The first chunk is small, for small tables. */
-    private static final long FIRST_CHUNK_BYTES = 16 << 10;
-
-    private static final long CHUNK_BYTES = 256 << 10;
-
-    /** Keys per prefetch batch, whose cache misses overlap. */
-    private static final int KEYS_AT_ONCE = 16;
+    /** Keys are moved to and from native memory in batches of this many. */
+    private static final int BATCH_KEYS = 1 << 10;
 
     private final Arena arena = Arena.ofConfined();
 
     /**
-     * The hash and entry address of each key. They are in native memory, so that the heap need not
-     * grow with the number of keys. They are in chunks, because a single buffer that is copied as
-     * it grows touches several times as much fresh memory, which slows compaction.
+     * The full batches. They are in native memory, so that the heap need not grow with the keys.
      */
-    private final List<MemorySegment> chunks = new ArrayList<>();
+    private final List<MemorySegment> batches = new ArrayList<>();
 
-    private MemorySegment chunk = MemorySegment.NULL;
-    private long filled;
+    /** The hash and entry address of each key of the last batch. */
+    private final long[] batch = new long[2 * BATCH_KEYS];
+
+    private int filled;
     private long keys;
 
     void add(long hash, long place) {
-        if (filled == chunk.byteSize()) {
-            chunk = arena.allocate(chunks.isEmpty() ? FIRST_CHUNK_BYTES : CHUNK_BYTES, Long.BYTES);
-            chunks.add(chunk);
-            filled = 0;
+        if (filled == batch.length) {
+            spill();
         }
-        chunk.set(Layouts.U64, filled, hash);
-        chunk.set(Layouts.U64, filled + Long.BYTES, place);
-        filled += KEY_BYTES;
+        batch[filled++] = hash;
+        batch[filled++] = place;
         keys++;
+    }
+
+    private void spill() {
+        MemorySegment copy = arena.allocate(ValueLayout.JAVA_LONG, filled);
+        MemorySegment.copy(batch, 0, copy, ValueLayout.JAVA_LONG, 0, filled);
+        batches.add(copy);
+        filled = 0;
     }
 
     long keys() {
@@ -59,56 +54,42 @@ final class LocatorBuilder implements AutoCloseable {
     }
 
     /**
-     * Builds the locator.
+     * Builds the locator. The used slots of each line are counted on the heap, so that entering a
+     * key only writes to the target, and does not wait for a cache miss.
      *
      * @param target zeroed memory of {@link #bytes} bytes
      */
     void build(MemorySegment target, LocatorLayout layout) {
-        long lines = layout.lines(keys);
-        for (MemorySegment from : chunks) {
-            long end = from == chunk ? filled : from.byteSize();
-            for (long at = 0; at < end; ) {
-                long next = Math.min(at + KEYS_AT_ONCE * KEY_BYTES, end);
-                touch(target, lines, from, at, next);
-                for (; at < next; at += KEY_BYTES) {
-                    long hash = from.get(Layouts.U64, at);
-                    enter(target, layout, lines, hash, from.get(Layouts.U64, at + Long.BYTES));
-                }
+        spill();
+        byte[] used = new byte[Math.toIntExact(layout.lines(keys))];
+        for (MemorySegment from : batches) {
+            int count = (int) (from.byteSize() / Long.BYTES);
+            MemorySegment.copy(from, ValueLayout.JAVA_LONG, 0, batch, 0, count);
+            for (int i = 0; i < count; i += 2) {
+                enter(target, layout, used, batch[i], batch[i + 1]);
             }
         }
     }
 
-    /** Prefetches the home lines of a batch of keys, so that their cache misses overlap. */
-    private void touch(MemorySegment target, long lines, MemorySegment from, long at, long end) {
-        long sum = 0;
-        for (long key = at; key < end; key += KEY_BYTES) {
-            long line = LocatorLayout.home(from.get(Layouts.U64, key), lines);
-            sum += target.get(Layouts.U64, line * LocatorLayout.LINE_BYTES);
+    /** A line's count exceeds its slots by one once it has the overflow bit. */
+    private static void enter(
+            MemorySegment target, LocatorLayout layout, byte[] used, long hash, long place) {
+        int slots = LocatorLayout.LINE_BYTES / layout.slotBytes();
+        int line = (int) LocatorLayout.home(hash, used.length);
+        while (used[line] >= slots) {
+            if (used[line] == slots) {
+                long last = (line + 1L) * LocatorLayout.LINE_BYTES - layout.slotBytes();
+                layout.write(target, last, layout.withOverflow(layout.read(target, last)));
+                used[line]++;
+            }
+            line = line + 1 == used.length ? 0 : line + 1;
         }
-        ReadSink.take(sum);
+        long at = (long) line * LocatorLayout.LINE_BYTES + (long) used[line]++ * layout.slotBytes();
+        layout.write(target, at, layout.slot(hash, place));
     }
 
     @Override
     public void close() {
         arena.close();
-    }
-
-    private static void enter(
-            MemorySegment target, LocatorLayout layout, long lines, long hash, long place) {
-        long line = LocatorLayout.home(hash, lines);
-        while (true) {
-            long at = line * LocatorLayout.LINE_BYTES;
-            long last = at + LocatorLayout.LINE_BYTES - layout.slotBytes();
-            while (at < last && layout.read(target, at) != 0) {
-                at += layout.slotBytes();
-            }
-            long present = layout.read(target, at);
-            if (present == 0) {
-                layout.write(target, at, layout.slot(hash, place));
-                return;
-            }
-            layout.write(target, at, layout.withOverflow(present));
-            line = line + 1 == lines ? 0 : line + 1;
-        }
     }
 }

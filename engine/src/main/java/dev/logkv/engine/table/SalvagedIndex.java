@@ -59,7 +59,10 @@ record SalvagedIndex(
             MemorySegment file, String name, TableFooter footer, Consumer<Loss> losses) {
         try {
             return new SalvagedIndex(
-                    footer, new BlockIndex(new CachedFile(null, name, file), footer), true, true);
+                    footer,
+                    new BlockIndex(new CachedFile(null, name, file), footer, false),
+                    true,
+                    true);
         } catch (LogKVException.Corruption problem) {
             losses.accept(Loss.anywhere(name, problem.offset(), problem.problem(), 0));
         }

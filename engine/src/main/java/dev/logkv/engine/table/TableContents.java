@@ -36,7 +36,7 @@ final class TableContents {
             TableFooter footer,
             @Nullable BlockCompressor compressor,
             boolean fresh) {
-        this(file, footer, new BlockIndex(file, footer), compressor, fresh);
+        this(file, footer, new BlockIndex(file, footer, fresh), compressor, fresh);
     }
 
     /**
@@ -104,6 +104,17 @@ final class TableContents {
             verifying = known;
         }
         return known;
+    }
+
+    /** Returns contents whose reads do not count as the first use of a block in these. */
+    TableContents separate() {
+        return new TableContents(file, footer, index, compressor, fresh);
+    }
+
+    /** Loads just one block, and verifies its checksum even if it is trusted. */
+    void loadForSample(int block) {
+        file.load(index.offset(block), index.storedBytes(block));
+        blocks.checkAgain(block);
     }
 
     BlockIndex index() {

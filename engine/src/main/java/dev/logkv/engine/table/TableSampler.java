@@ -28,6 +28,9 @@ public final class TableSampler {
     /** The factor by which each further search for values reads more blocks. */
     private static final int GROWTH = 4;
 
+    /** What an entry takes outside itself: its offset, and its slot in the locator. */
+    private static final int OVERHEAD_BYTES = 10;
+
     /**
      * A sample of a table.
      *
@@ -50,7 +53,7 @@ public final class TableSampler {
         this.footer = table.footer();
         this.index = table.contents().index();
         // Separate contents, so that readers still verify each block at their first access.
-        this.contents = table.contentsWith(index);
+        this.contents = table.contents().separate();
         this.cursor = new BlockCursor(contents);
         this.random = new SplittableRandom(table.hashSeed() ^ table.number());
     }
@@ -94,7 +97,7 @@ public final class TableSampler {
     }
 
     private void load(int block) {
-        contents.blocks().load(block);
+        contents.loadForSample(block);
         blocksRead++;
     }
 
@@ -114,20 +117,35 @@ public final class TableSampler {
 
     private void addFromBlock(int block, int count, long weight, List<SampledEntry> sample) {
         load(block);
-        double total = 0;
-        for (cursor.enter(block); cursor.next(); ) {
-            total += SampledEntry.sizeOf(cursor.operation());
-        }
+        cursor.enter(block);
+        int entries = index.entries(block);
+        double total = index.entriesEnd(block) + (double) entries * OVERHEAD_BYTES;
         Strata points = new Strata(total / count, random);
-        double position = 0;
-        for (cursor.enter(block); points.next() < total && cursor.next(); ) {
-            position += SampledEntry.sizeOf(cursor.operation());
-            int hits = points.takeBefore(position);
-            if (hits > 0) {
-                sample.add(
-                        SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
+        while (points.next() < total) {
+            int number = entryAt(points.next(), entries);
+            int hits = points.takeBefore(number + 1 == entries ? total : position(number + 1));
+            cursor.moveTo(number);
+            sample.add(SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
+        }
+    }
+
+    /** Returns the index of the block's entry that a position falls into, without decoding any. */
+    private int entryAt(double position, int entries) {
+        int low = 0;
+        int high = entries - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (position(middle) <= position) {
+                low = middle;
+            } else {
+                high = middle - 1;
             }
         }
+        return low;
+    }
+
+    private int position(int number) {
+        return cursor.offset(number) + number * OVERHEAD_BYTES;
     }
 
     /** Searches more and more blocks, until their values account for the known total. */

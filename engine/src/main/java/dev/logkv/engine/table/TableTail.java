@@ -1,7 +1,5 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.ValueReference;
@@ -103,8 +101,9 @@ final class TableTail {
             locator.build(lines, layout);
             for (long page = 0; page < bytes; page += LocatorLayout.PAGE_BYTES) {
                 long length = Math.min(LocatorLayout.PAGE_BYTES, bytes - page);
-                long at = pageChecksums.extend(Integer.BYTES);
-                pageChecksums.bytes().set(Layouts.U32, at, StoredChecksum.of(lines, page, length));
+                pageChecksums
+                        .append(Integer.BYTES)
+                        .putInt(ScratchArrays.checksum(lines, page, length));
             }
             output.append(lines, 0, bytes);
         }

@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.LastKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.RangeDeletion;
@@ -107,26 +107,19 @@ public final class TableWriter implements AutoCloseable {
                     "a range deletion cannot be added as a point operation");
         }
         int headBytes = operation.headBytes(operation.kind());
-        long operationBytes = operation.end() - operation.keyOffset() + headBytes;
-        long entryBytes = Varint.bytes(sequence) + operationBytes;
-        start(operation.kind(), operation, sequence, entryBytes);
+        long from = operation.keyOffset() - headBytes;
+        start(
+                operation.kind(),
+                operation,
+                sequence,
+                headBytes,
+                operation.end() - operation.valueOffset());
         if (operation.isSeparated()) {
             tally.addReference(
                     ValuePointer.segment(operation.bytes(), operation.valueOffset()),
                     operation.inlineBytes());
         }
-        long from = operation.keyOffset() - headBytes;
-        if (entryBytes <= FileOutput.RESERVED_BYTES_MAX) {
-            int at = output.reserve((int) entryBytes);
-            MemorySegment buffer = output.buffer();
-            long operationAt = Varint.write(buffer, at, sequence);
-            MemorySegment.copy(operation.bytes(), from, buffer, operationAt, operationBytes);
-            output.advance((int) entryBytes);
-        } else {
-            int at = output.reserve(Varint.LONG_BYTES_MAX);
-            output.advance((int) Varint.write(output.buffer(), at, sequence) - at);
-            output.append(operation.bytes(), from, operationBytes);
-        }
+        block.append(operation.bytes(), from, operation.end() - from);
     }
 
     /** Adds a tombstone for the key of an operation. */
@@ -146,9 +139,7 @@ public final class TableWriter implements AutoCloseable {
             throws IOException {
         byte kind = OperationKind.separated(operation.kind());
         addHead(kind, operation, sequence, ValuePointer.BYTES);
-        int at = output.reserve(ValuePointer.BYTES);
-        ValuePointer.write(output.buffer(), at, segment, offset, checksum);
-        output.advance(ValuePointer.BYTES);
+        block.appendPointer(segment, offset, checksum);
         tally.addReference(segment, operation.inlineBytes());
     }
 
@@ -162,51 +153,43 @@ public final class TableWriter implements AutoCloseable {
             throws IOException {
         byte kind = OperationKind.whole(operation.kind());
         addHead(kind, operation, sequence, operation.valueBytes());
-        output.append(values, offset, operation.valueBytes());
+        block.append(values, offset, operation.valueBytes());
     }
 
     /** Adds the first part of an entry, up to the end of its key. */
     private void addHead(byte kind, Operation operation, long sequence, long bytesAfterKey)
             throws IOException {
-        int bytes = operation.headBytes(kind) + operation.keyBytes();
-        int sequenceBytes = Varint.bytes(sequence);
-        start(kind, operation, sequence, sequenceBytes + bytes + bytesAfterKey);
-        int at = output.reserve(sequenceBytes + bytes);
-        MemorySegment buffer = output.buffer();
-        operation.writeHead(buffer, Varint.write(buffer, at, sequence), kind);
-        output.advance(sequenceBytes + bytes);
+        start(kind, operation, sequence, operation.headBytes(kind), bytesAfterKey);
+        block.appendHead(operation, kind);
     }
 
     /** Checks the order, and registers the next entry with its block, the index and the locator. */
-    private void start(byte kind, Operation operation, long sequence, long entryBytes)
+    private void start(
+            byte kind, Operation operation, long sequence, int headBytes, long bytesAfterKey)
             throws IOException {
-        int order = lastKey.compareTo(operation);
-        boolean inOrder = order < 0 || (order == 0 && sequence < lastSequence);
-        if (!inOrder || sequence < 0) {
-            throw new IllegalStateException(
-                    "%s: an operation with sequence %s is out of order after %s with sequence %s"
-                            .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
+        int order = lastKey.offer(operation);
+        if (order < 0 || (order == 0 && sequence >= lastSequence) || sequence < 0) {
+            throw outOfOrder(sequence);
         }
+        long entryBytes = Varint.bytes(sequence) + headBytes + operation.keyBytes() + bytesAfterKey;
         if (block.needsNewBlock(entryBytes)) {
             startBlock(operation, entryBytes);
         }
-        int offset = block.startEntry();
+        int offset = block.startEntry(sequence, headBytes, operation.keyBytes(), entryBytes);
         if (order != 0) {
-            long hash =
-                    KeyHash.of(
-                            settings.hashSeed(),
-                            operation.bucket(),
-                            operation.bytes(),
-                            operation.keyOffset(),
-                            operation.keyBytes());
-            locator.add(hash, LocatorLayout.place(index.blocks() - 1, offset));
-            lastKey.copyFrom(operation);
-            if (first == null) {
-                first = lastKey.toBucketKey();
-            }
+            lastKey.advance();
+            locator.add(
+                    lastKey.hash(settings.hashSeed()),
+                    LocatorLayout.place(index.blocks() - 1, offset));
         }
         lastSequence = sequence;
         tally.add(kind, operation, sequence, entryBytes, order == 0);
+    }
+
+    private IllegalStateException outOfOrder(long sequence) {
+        return new IllegalStateException(
+                "%s: an operation with sequence %s is out of order after %s with sequence %s"
+                        .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
     }
 
     private void startBlock(Operation operation, long entryBytes) throws IOException {
@@ -219,12 +202,11 @@ public final class TableWriter implements AutoCloseable {
                             LocatorLayout.BLOCKS_MAX));
         }
         block.end();
-        index.startBlock(
-                operation.bucket(),
-                operation.bytes(),
-                operation.keyOffset(),
-                lastKey.separatorBytes(operation));
-        block.start(entryBytes);
+        if (first == null) {
+            first = BucketKey.of(operation);
+        }
+        index.startBlock(operation.bucket(), lastKey.separator());
+        block.start(entryBytes, operation.keyBytes());
     }
 
     /** Adds a range deletion. Range deletions may arrive in any order. */
@@ -239,6 +221,7 @@ public final class TableWriter implements AutoCloseable {
     public long bytes() {
         long fileBytes =
                 output.position()
+                        + block.pendingBytes()
                         + locator.bytes(locatorLayout)
                         + index.bytes()
                         + TableFooter.BYTES;
@@ -288,8 +271,7 @@ public final class TableWriter implements AutoCloseable {
         output.close();
         index.close();
         locator.close();
-        block.close();
-        lastKey.close();
+
         try {
             file.close();
         } finally {

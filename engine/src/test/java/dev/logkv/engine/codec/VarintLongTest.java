@@ -16,8 +16,9 @@ class VarintLongTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 127, 128, 16_383, 16_384, (1L << 35) - 1, 1L << 56, Long.MAX_VALUE})
     void write_thenRead_givesTheValueAndItsLength(long value) {
-        MemorySegment bytes = MemorySegment.ofArray(new byte[12]);
-        long end = Varint.write(bytes, 1, value);
+        byte[] array = new byte[12];
+        MemorySegment bytes = MemorySegment.ofArray(array);
+        long end = Varint.write(array, 1, value);
         assertThat(end - 1).isEqualTo(Varint.bytes(value));
         assertThat(Varint.readLong(bytes, 1)).isEqualTo(value);
         assertThat(Varint.readLongChecked(bytes, 1, end)).isEqualTo(value);
@@ -33,7 +34,8 @@ class VarintLongTest {
                 for (int filler : new int[] {0, 1, 0x7f, 0x80, 0xff}) {
                     Arrays.fill(bytes, (byte) filler);
                     MemorySegment segment = MemorySegment.ofArray(bytes);
-                    Varint.write(segment, 3, value);
+                    Varint.write(bytes, 3, value);
+                    assertThat(Varint.readLongChecked(segment, 3, bytes.length)).isEqualTo(value);
                     assertThat(Varint.bytesAt(segment, 3)).isEqualTo(Varint.bytes(value));
                     assertThat(Varint.readLong(segment, 3))
                             .as("%d, %d bytes of %d behind", value, behind, filler)
@@ -43,15 +45,12 @@ class VarintLongTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 127, 128, 16_384, Integer.MAX_VALUE})
-    void varint_inASegment_isTheSameAsInAnArray(int value) {
-        byte[] array = new byte[8];
-        int end = Varint.write(array, 1, value);
-        byte[] other = new byte[8];
-        assertThat(Varint.write(MemorySegment.ofArray(other), 1, value)).isEqualTo(end);
-        assertThat(other).isEqualTo(array);
-        assertThat(Varint.readLong(MemorySegment.ofArray(array), 1)).isEqualTo(value);
+    @Test
+    void readChecked_longerThanNeededBeforeOtherBytes_isRefused() {
+        byte[] bytes = Arrays.copyOf(new byte[] {(byte) 0x81, 0}, 16);
+
+        assertThat(Varint.readLongChecked(MemorySegment.ofArray(bytes), 0, bytes.length))
+                .isEqualTo(-1);
     }
 
     @Test

@@ -7,7 +7,8 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that methods which must not be inlined into user code are too long for the JIT to inline.
@@ -17,13 +18,14 @@ class CompiledAloneTest {
     /** HotSpot's FreqInlineSize: the maximum bytecode length of a hot method that is inlined. */
     private static final int TAKEN_IN_MAX = 325;
 
-    @Test
-    void openingACursor_isTooLongForCallers() throws IOException {
-        try (InputStream bytes =
-                Objects.requireNonNull(ReadPath.class.getResourceAsStream("ReadPath.class"))) {
+    @ParameterizedTest
+    @CsvSource({"read/ReadPath, scan", "log/Segment, append", "memtable/Memtable, add"})
+    void method_isTooLongForCallers(String type, String name) throws IOException {
+        String file = "/dev/logkv/engine/" + type + ".class";
+        try (InputStream bytes = Objects.requireNonNull(ReadPath.class.getResourceAsStream(file))) {
             int longest =
                     ClassFile.of().parse(bytes.readAllBytes()).methods().stream()
-                            .filter(method -> method.methodName().equalsString("scan"))
+                            .filter(method -> method.methodName().equalsString(name))
                             .map(method -> (CodeAttribute) method.code().orElseThrow())
                             .mapToInt(CodeAttribute::codeLength)
                             .max()

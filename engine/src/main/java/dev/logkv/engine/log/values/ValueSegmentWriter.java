@@ -44,6 +44,10 @@ public final class ValueSegmentWriter implements AutoCloseable {
     private final byte[] piece = new byte[PIECE_BYTES];
 
     private int records;
+
+    /** A record up to the end of its key. Its time delta is always 0. */
+    private byte[] head = {};
+
     private boolean finished;
 
     private ValueSegmentWriter(
@@ -105,21 +109,19 @@ public final class ValueSegmentWriter implements AutoCloseable {
                 RecordFormat.HEADER_BYTES + operation.headBytes(kind) + operation.keyBytes();
         long recordBytes = (long) headBytes + operation.valueBytes();
         long offset = output.position();
-        int at = output.reserve(headBytes);
-        MemorySegment head = output.buffer().asSlice(at, headBytes);
-        head.set(Layouts.U32, RecordFormat.LENGTH, (int) recordBytes);
-        head.set(Layouts.U32, RecordFormat.SEQUENCE_DELTA, records);
-        head.set(Layouts.U32, RecordFormat.TIME_DELTA, 0);
-        head.set(Layouts.U32, RecordFormat.DURABLE_DISTANCE, RecordFormat.DURABLE_UNKNOWN);
+        if (headBytes > head.length) {
+            head = new byte[2 * headBytes];
+        }
+        Layouts.U32_IN_ARRAY.set(head, RecordFormat.LENGTH, (int) recordBytes);
+        Layouts.U32_IN_ARRAY.set(head, RecordFormat.SEQUENCE_DELTA, records);
+        Layouts.U32_IN_ARRAY.set(head, RecordFormat.DURABLE_DISTANCE, RecordFormat.DURABLE_UNKNOWN);
         operation.writeHead(head, RecordFormat.HEADER_BYTES, kind);
         crc.reset();
-        checksum(head, RecordFormat.LENGTH, headBytes - RecordFormat.LENGTH);
+        crc.update(head, RecordFormat.LENGTH, headBytes - RecordFormat.LENGTH);
         checksum(values, valueOffset, operation.valueBytes());
-        head.set(
-                Layouts.U32,
-                RecordFormat.CHECKSUM,
-                RecordEncoder.checksum(crc.getValue(), seed, offset));
-        output.advance(headBytes);
+        Layouts.U32_IN_ARRAY.set(
+                head, RecordFormat.CHECKSUM, RecordEncoder.checksum(crc.getValue(), seed, offset));
+        output.append(head, 0, headBytes);
         output.append(values, valueOffset, operation.valueBytes());
         records++;
         return offset + headBytes;

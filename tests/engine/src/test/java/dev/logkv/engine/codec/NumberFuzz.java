@@ -54,7 +54,7 @@ public final class NumberFuzz {
         }
         if (value >= 0) {
             byte[] written = new byte[Varint.LONG_BYTES_MAX];
-            long end = Varint.write(MemorySegment.ofArray(written), 0, value);
+            long end = Varint.write(written, 0, value);
             require(end == Varint.bytes(value), "another length");
             require(value == Varint.readLong(bytes, at), "another number");
             require(
