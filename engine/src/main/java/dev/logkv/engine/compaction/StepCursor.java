@@ -5,6 +5,7 @@ import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.table.StoredBlock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,13 @@ final class StepCursor implements EntryCursor {
     /** Returns the key of the next operation of the sources, or null if there is none left. */
     @Nullable BucketKey nextOfSources() {
         return source == null ? null : BucketKey.of(source);
+    }
+
+    /**
+     * Returns the target block that starts at the current operation, if no source has a key in it.
+     */
+    @Nullable StoredBlock untouchedBlock() {
+        return atSource || open == null ? null : open.blockBefore(source);
     }
 
     /** Returns the target table that is being read, or null. */

@@ -370,10 +370,11 @@ final class StoreAssembly {
 
     private TableSettings settings() {
         return new TableSettings(
-                manifest.storeId(),
-                manifest.hashSeed(),
-                shape.blockBytes(),
-                Compressors.of(options.compression()));
+                        manifest.storeId(),
+                        manifest.hashSeed(),
+                        shape.blockBytes(),
+                        Compressors.of(options.compression()))
+                .helpedBy(environment.scheduler()::assist);
     }
 
     private Supervisor supervisor(

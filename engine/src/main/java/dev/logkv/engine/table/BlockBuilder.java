@@ -17,12 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockBuilder {
 
-    /** A get steps through the entries of a packed block, so their number is limited too. */
-    private static final int PACKED_ENTRIES_MAX = 48;
-
     private final FileOutput output;
     private final IndexBuilder index;
-    private final @Nullable BlockPacker packer;
+    private final @Nullable CompressionQueue queue;
     private final byte compression;
     private final int blockBytes;
     private final int entriesMax;
@@ -31,7 +28,7 @@ final class BlockBuilder {
     private final byte[] offsets;
 
     /** The part of the block that is not in the output yet. */
-    private byte[] bytes;
+    private byte[] bytes = new byte[0];
 
     private int filled;
 
@@ -40,17 +37,33 @@ final class BlockBuilder {
 
     private int entries;
 
+    /** The number of entries at which the block ends. */
+    private int entriesLimit;
+
+    private long separator;
+
+    /** The current block, if it goes to the {@link #queue}. */
+    private @Nullable PlainBlock plain;
+
+    /** What the next block may be a copy of. */
+    private @Nullable StoredBlock expected;
+
+    /** What the current block may be a copy of. */
+    private @Nullable StoredBlock original;
+
     BlockBuilder(FileOutput output, IndexBuilder index, TableSettings settings) {
         this.output = output;
         this.index = index;
         BlockCompressor compressor = settings.compressor();
-        this.packer = compressor == null ? null : new BlockPacker(compressor, PACKED_ENTRIES_MAX);
+        this.queue =
+                compressor == null
+                        ? null
+                        : new CompressionQueue(output, index, compressor, settings.helpers());
         this.compression = settings.compression();
         this.blockBytes = settings.blockBytes();
         this.entriesMax =
-                compressor == null ? blockBytes / Operation.BYTES_MIN : PACKED_ENTRIES_MAX;
+                compressor == null ? blockBytes / Operation.BYTES_MIN : PlainBlock.ENTRIES_MAX;
         this.offsets = new byte[entriesMax * EntryLayout.OFFSET_BYTES];
-        this.bytes = new byte[blockBytes];
     }
 
     /**
@@ -58,32 +71,46 @@ final class BlockBuilder {
      * none.
      */
     boolean needsNewBlock(long entryBytes) {
-        return entries == 0 || entries == entriesMax || entriesBytes + entryBytes > blockBytes;
+        return entries == entriesLimit || entriesBytes + entryBytes > blockBytes;
     }
 
-    /** Returns the bytes of the current block that are not in the output yet. */
-    int pendingBytes() {
-        return filled;
+    /** See {@link TableWriter#expect}. */
+    void expect(StoredBlock block) {
+        if (block.compression == compression) {
+            expected = block;
+            entriesLimit = entries;
+        }
+    }
+
+    /** Returns about how many bytes the entries that are not in the output yet will take there. */
+    long pendingBytes() {
+        return filled + (queue == null ? 0 : queue.expectedBytes());
     }
 
     /**
-     * Starts a block, which must already have been added to the index.
+     * Starts a block.
      *
+     * @param separator what the index has returned for it
      * @param entryBytes the length of its first entry
      * @param keyBytes the length of that entry's key
      */
-    void start(long entryBytes, int keyBytes) {
-        boolean isPacked = packer != null && entryBytes <= IndexLayout.COMPRESSED_BYTES_MAX;
-        int needed =
-                isPacked
-                        ? (int) entryBytes
-                        : Varint.LONG_BYTES_MAX
-                                + Operation.HEAD_BYTES_MAX
-                                + keyBytes
-                                + ValuePointer.BYTES;
-        if (needed > bytes.length) {
-            bytes = new byte[needed];
+    void start(long separator, long entryBytes, int keyBytes) throws IOException {
+        this.separator = separator;
+        original = expected;
+        expected = null;
+        entriesLimit = original == null ? entriesMax : Math.min(entriesMax, original.entries);
+        if (queue != null
+                && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX) {
+            bytes = new byte[Math.max(blockBytes, (int) entryBytes)];
+            plain = new PlainBlock(bytes, separator);
+            return;
         }
+        int needed =
+                Varint.LONG_BYTES_MAX + Operation.HEAD_BYTES_MAX + keyBytes + ValuePointer.BYTES;
+        if (needed > bytes.length || blockBytes > bytes.length) {
+            bytes = new byte[Math.max(blockBytes, needed)];
+        }
+        drain();
         output.startSection();
     }
 
@@ -93,12 +120,12 @@ final class BlockBuilder {
      */
     int startEntry(long sequence, int headBytes, int keyBytes, long entryBytes) {
         int offset = filled;
-        offsets[entries * EntryLayout.OFFSET_BYTES] = (byte) offset;
-        offsets[entries * EntryLayout.OFFSET_BYTES + 1] = (byte) (offset >>> Byte.SIZE);
         filled = Varint.write(bytes, offset, sequence);
         entriesBytes += entryBytes;
-        if (packer != null) {
-            packer.note(entries, sequence, filled, headBytes, keyBytes, (int) entriesBytes);
+        if (plain == null) {
+            EntryLayout.writeOffset(offsets, 0, entries, offset);
+        } else {
+            plain.note(sequence, filled, headBytes, keyBytes, (int) entriesBytes);
         }
         entries++;
         return offset;
@@ -131,24 +158,28 @@ final class BlockBuilder {
         if (entries == 0) {
             return;
         }
-        int dataBytes = (int) entriesBytes + entries * EntryLayout.OFFSET_BYTES;
-        boolean isCompressed =
-                packer != null
-                        && dataBytes <= IndexLayout.COMPRESSED_BYTES_MAX
-                        && packer.write(bytes, dataBytes, entries, output);
-        if (!isCompressed) {
+        if (plain != null && queue != null) {
+            if (original != null && original.isSameAs(plain)) {
+                plain.stored = original.stored;
+            }
+            queue.add(plain);
+            plain = null;
+            bytes = new byte[0];
+        } else {
+            int offsetsBytes = entries * EntryLayout.OFFSET_BYTES;
             output.append(bytes, 0, filled);
-            output.append(offsets, 0, entries * EntryLayout.OFFSET_BYTES);
+            output.append(offsets, 0, offsetsBytes);
+            index.endBlock(output, separator, (int) entriesBytes + offsetsBytes, entries, (byte) 0);
         }
-        index.endBlock(
-                output.position() - output.sectionBytes(),
-                (int) output.sectionBytes(),
-                dataBytes,
-                output.checksum(),
-                entries,
-                isCompressed ? compression : 0);
         filled = 0;
         entriesBytes = 0;
         entries = 0;
+    }
+
+    /** Writes all blocks that have ended. */
+    void drain() throws IOException {
+        if (queue != null) {
+            queue.drain();
+        }
     }
 }

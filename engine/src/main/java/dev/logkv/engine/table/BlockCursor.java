@@ -173,6 +173,11 @@ final class BlockCursor {
         return (int) (entry - start);
     }
 
+    /** Returns the bytes of all entries of the current block. */
+    MemorySegment allEntries() {
+        return bytes.asSlice(start, offsets - start);
+    }
+
     /** Returns the length of the current entry. */
     long entryBytes() {
         return operation.end() - entry;

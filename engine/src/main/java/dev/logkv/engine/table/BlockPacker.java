@@ -2,8 +2,6 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.fs.FileOutput;
-import java.io.IOException;
 import java.util.Arrays;
 
 /** Turns a finished block into its compressed form, see {@link PackedBlock}. Not thread-safe. */
@@ -17,89 +15,63 @@ final class BlockPacker {
     private final BlockCompressor compressor;
     private final byte[] header = new byte[PackedBlock.HEADER_BYTES_MAX];
 
-    // For each entry: its sequence number, and the offsets of its header, key, value and end.
-    private final long[] sequences;
-    private final int[] heads;
-    private final int[] keyStarts;
-    private final int[] valueStarts;
-    private final int[] ends;
-
     // Scratch arrays of equal length.
     private byte[] packed = {};
     private byte[] compressed = {};
 
-    BlockPacker(BlockCompressor compressor, int entriesMax) {
+    BlockPacker(BlockCompressor compressor) {
         this.compressor = compressor;
-        this.sequences = new long[entriesMax];
-        this.heads = new int[entriesMax];
-        this.keyStarts = new int[entriesMax];
-        this.valueStarts = new int[entriesMax];
-        this.ends = new int[entriesMax];
     }
 
-    /** Records where the parts of an entry are, so that the block need not be decoded. */
-    void note(int entry, long sequence, int head, int headBytes, int keyBytes, int end) {
-        sequences[entry] = sequence;
-        heads[entry] = head;
-        keyStarts[entry] = head + headBytes;
-        valueStarts[entry] = head + headBytes + keyBytes;
-        ends[entry] = end;
-    }
-
-    /**
-     * Writes the compressed form of a block, if that is worthwhile, and returns whether it has.
-     *
-     * @param plain the entries
-     * @param dataBytes their length, including the array of their offsets
-     */
-    boolean write(byte[] plain, int dataBytes, int entries, FileOutput output) throws IOException {
-        reserve(dataBytes + entries * Varint.LONG_BYTES_MAX);
-        int headsEnd = packHeads(plain, entries);
-        int keysEnd = packKeys(plain, entries, headsEnd);
+    /** Returns a block as it is stored: compressed, if that is worthwhile. */
+    byte[] stored(PlainBlock block) {
+        int dataBytes = block.dataBytes();
+        reserve(dataBytes + block.entries * Varint.LONG_BYTES_MAX);
+        int headsEnd = packHeads(block);
+        int keysEnd = packKeys(block, headsEnd);
         int valuesEnd = keysEnd;
-        for (int i = 0; i < entries; i++) {
-            valuesEnd = append(plain, valueStarts[i], ends[i], valuesEnd);
+        for (int i = 0; i < block.entries; i++) {
+            valuesEnd = append(block.bytes, block.values[i], block.ends[i], valuesEnd);
         }
         int compressedBytes =
                 valuesEnd > IndexLayout.COMPRESSED_BYTES_MAX
                         ? -1
                         : compressor.compress(packed, valuesEnd, compressed);
         if (compressedBytes < 0) {
-            return false;
+            return block.uncompressed();
         }
         int headerBytes = 0;
         for (int length :
                 new int[] {headsEnd, keysEnd - headsEnd, valuesEnd - keysEnd, compressedBytes}) {
             headerBytes = Varint.write(header, headerBytes, length);
         }
-        if (headerBytes + compressedBytes > dataBytes - dataBytes / GAIN_MIN) {
-            return false;
+        if (headerBytes + compressedBytes > dataBytes - Math.max(1, dataBytes / GAIN_MIN)) {
+            return block.uncompressed();
         }
-        output.append(header, 0, headerBytes);
-        output.append(compressed, 0, compressedBytes);
-        return true;
+        byte[] stored = Arrays.copyOf(header, headerBytes + compressedBytes);
+        System.arraycopy(compressed, 0, stored, headerBytes, compressedBytes);
+        return stored;
     }
 
-    private int packHeads(byte[] plain, int entries) {
+    private int packHeads(PlainBlock block) {
         int to = 0;
-        for (int i = 0; i < entries; i++) {
-            to =
-                    Varint.write(
-                            packed,
-                            to,
-                            PackedBlock.delta(i == 0 ? 0 : sequences[i - 1], sequences[i]));
-            to = append(plain, heads[i], keyStarts[i], to);
+        long previous = 0;
+        for (int i = 0; i < block.entries; i++) {
+            to = Varint.write(packed, to, PackedBlock.delta(previous, block.sequences[i]));
+            to = append(block.bytes, block.heads[i], block.keys[i], to);
+            previous = block.sequences[i];
         }
         return to;
     }
 
-    private int packKeys(byte[] plain, int entries, int start) {
+    private int packKeys(PlainBlock block, int start) {
+        byte[] plain = block.bytes;
         int to = start;
         int previous = 0;
         int previousEnd = 0;
-        for (int i = 0; i < entries; i++) {
-            int key = keyStarts[i];
-            int end = valueStarts[i];
+        for (int i = 0; i < block.entries; i++) {
+            int key = block.keys[i];
+            int end = block.values[i];
             int differs = Arrays.mismatch(plain, previous, previousEnd, plain, key, end);
             int shared = differs < 0 ? end - key : differs;
             to = append(plain, key + shared, end, Varint.write(packed, to, shared));

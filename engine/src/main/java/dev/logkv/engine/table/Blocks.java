@@ -323,7 +323,7 @@ final class Blocks {
     }
 
     /** Returns a copy of a block's stored bytes that matches its checksum. */
-    private byte[] stored(int block) {
+    byte[] stored(int block) {
         long offset = index.offset(block);
         int length = index.storedBytes(block);
         int expected = index.checksum(block);

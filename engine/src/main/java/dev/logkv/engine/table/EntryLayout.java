@@ -69,4 +69,10 @@ final class EntryLayout {
                 ? -1
                 : Operation.tabledEndChecked(bytes, operation, end);
     }
+
+    /** Stores the offset of an entry in the array of offsets that starts at an index. */
+    static void writeOffset(byte[] bytes, int start, int entry, int offset) {
+        bytes[start + entry * OFFSET_BYTES] = (byte) offset;
+        bytes[start + entry * OFFSET_BYTES + 1] = (byte) (offset >>> Byte.SIZE);
+    }
 }

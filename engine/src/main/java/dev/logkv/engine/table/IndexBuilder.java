@@ -14,7 +14,6 @@ final class IndexBuilder implements AutoCloseable {
     private final GrowingMemory descriptors = new GrowingMemory(32 << 10);
     private final GrowingMemory separators = new GrowingMemory(16 << 10);
     private int blocks;
-    private long separator;
 
     /** Returns the number of blocks so far. */
     int blocks() {
@@ -26,31 +25,28 @@ final class IndexBuilder implements AutoCloseable {
         return (long) fences.size() + descriptors.size() + separators.size();
     }
 
-    /** Starts a block with its separator, which is a prefix of the block's first key. */
-    void startBlock(int bucket, byte[] key) {
+    /**
+     * Starts a block with its separator, which is a prefix of the block's first key. Returns the
+     * offset of that separator.
+     */
+    long startBlock(int bucket, byte[] key) {
         IndexLayout.writeFence(
                 fences.append(IndexLayout.FENCE_BYTES), Keys.prefix(key), bucket, key.length);
-        separator = separators.size();
+        long separator = separators.size();
         separators.append(key.length).put(key);
         blocks++;
+        return separator;
     }
 
-    /** Ends the current block. */
-    void endBlock(
-            long offset,
-            int storedBytes,
-            int dataBytes,
-            int checksum,
-            int entries,
-            byte compression) {
-
+    /** Ends the oldest block that has not ended. It is the current section of the output. */
+    void endBlock(FileOutput output, long separator, int dataBytes, int entries, byte compression) {
         IndexLayout.writeDescriptor(
                 descriptors.append(IndexLayout.DESCRIPTOR_BYTES),
-                offset,
+                output.position() - output.sectionBytes(),
                 separator,
-                storedBytes,
+                (int) output.sectionBytes(),
                 dataBytes,
-                checksum,
+                output.checksum(),
                 entries,
                 compression);
     }

@@ -21,6 +21,9 @@ public final class TableCursor implements EntryCursor {
      */
     private static final int CACHED_BLOCKS = 3;
 
+    /** A copied block ends the block before it early, which is only worth it for this many. */
+    private static final int COPIED_BLOCKS_MIN = 4;
+
     private final TableContents contents;
     private final BlockIndex index;
     private final BlockCursor entries;
@@ -120,6 +123,28 @@ public final class TableCursor implements EntryCursor {
     /** Returns the inclusive upper bound of the current block's keys, given that of the table. */
     public BucketKey lastPlaceOfBlock(BucketKey lastOfTable) {
         return index.lastPlace(block(), lastOfTable);
+    }
+
+    /**
+     * Returns the current block if the cursor is at its first entry, it is compressed, and it and
+     * the next few blocks end before an operation. Otherwise returns null.
+     *
+     * @param next null for the end of the key space
+     */
+    public @Nullable StoredBlock blockBefore(@Nullable Operation next) {
+        return contents.blocks().isPacked(firstBlock) && entries.offset() == 0 && endsBefore(next)
+                ? new StoredBlock(
+                        index.compression(firstBlock),
+                        index.entries(firstBlock),
+                        contents.blocks().stored(firstBlock),
+                        entries.allEntries())
+                : null;
+    }
+
+    private boolean endsBefore(@Nullable Operation next) {
+        int after = firstBlock + COPIED_BLOCKS_MIN;
+        return next == null
+                || (after < index.blocks() && index.isBefore(after, BucketKey.of(next)));
     }
 
     BlockIndex index() {

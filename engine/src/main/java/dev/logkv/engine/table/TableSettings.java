@@ -3,6 +3,7 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *     block to itself. Reduced if there is a compressor
  * @param compressor the block compressor, or null for no compression
  * @param isCold whether the tables will not fit into memory
+ * @param helpers runs an action on another thread if a core is idle, and otherwise drops it
  */
 public record TableSettings(
         UUID storeId,
         long hashSeed,
         int blockBytes,
         @Nullable BlockCompressor compressor,
-        boolean isCold) {
+        boolean isCold,
+        Executor helpers) {
 
     private static final int BLOCK_BYTES_MIN = 256;
     private static final int BLOCK_BYTES_MAX = 32 << 10;
@@ -57,7 +60,7 @@ public record TableSettings(
     /** Creates the settings for tables that fit into memory. */
     public TableSettings(
             UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
-        this(storeId, hashSeed, blockBytes, compressor, false);
+        this(storeId, hashSeed, blockBytes, compressor, false, _ -> {});
     }
 
     /**
@@ -66,7 +69,12 @@ public record TableSettings(
      */
     public TableSettings forColdTables() {
         int bytes = compressor != null ? blockBytes : Math.min(blockBytes, COLD_BLOCK_BYTES);
-        return new TableSettings(storeId, hashSeed, bytes, compressor, true);
+        return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers);
+    }
+
+    /** Returns these settings with helpers for the compression. */
+    public TableSettings helpedBy(Executor others) {
+        return new TableSettings(storeId, hashSeed, blockBytes, compressor, isCold, others);
     }
 
     /** Returns the format version of the tables. */

@@ -205,8 +205,18 @@ public final class TableWriter implements AutoCloseable {
         if (first == null) {
             first = BucketKey.of(operation);
         }
-        index.startBlock(operation.bucket(), lastKey.separator());
-        block.start(entryBytes, operation.keyBytes());
+        block.start(
+                index.startBlock(operation.bucket(), lastKey.separator()),
+                entryBytes,
+                operation.keyBytes());
+    }
+
+    /**
+     * Announces that the next operations are probably those of a compressed block. They get a block
+     * of their own, which is copied if they turn out to be exactly the same.
+     */
+    public void expect(StoredBlock original) {
+        block.expect(original);
     }
 
     /** Adds a range deletion. Range deletions may arrive in any order. */
@@ -245,6 +255,7 @@ public final class TableWriter implements AutoCloseable {
             throw new IllegalStateException(file.name() + " is already finished");
         }
         block.end();
+        block.drain();
         if (settings.isCold()) {
             output.useSmallCalls(); // for the locator and the index
         }

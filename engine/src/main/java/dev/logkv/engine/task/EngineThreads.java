@@ -61,6 +61,7 @@ public final class EngineThreads {
     private static final EngineThreads SHARED = new EngineThreads();
 
     private final Consumer<Thread> starter;
+    private final int cores = Runtime.getRuntime().availableProcessors();
 
     /** Why the last attempt to start a thread failed, or null. Written by the watcher. */
     private volatile @Nullable Error startFailure;
@@ -222,6 +223,17 @@ public final class EngineThreads {
                 LockSupport.unpark(at); // the last threads have no timeout
             }
         }
+    }
+
+    /** Returns whether one more worker would get a thread and a core that the pool does not use. */
+    synchronized boolean hasIdleCore() {
+        int running = threads - waiting;
+        for (EngineThread at = newestIdle; at != null; at = at.older) {
+            running--;
+        }
+        return firstInQueue == null
+                && startFailure == null
+                && running < Math.min(cores, THREADS_MAX);
     }
 
     /** Returns whether the last attempt to start a thread has failed. */

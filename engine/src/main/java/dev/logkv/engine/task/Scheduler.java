@@ -101,6 +101,12 @@ public interface Scheduler {
      */
     <T extends @Nullable Object> T call(String name, Callable<T> action) throws Exception;
 
+    /**
+     * Runs an action on an engine thread if a core is idle, and otherwise not at all. Never waits.
+     * The caller must be able to do the same work itself, so a failure of the action is ignored.
+     */
+    default void assist(Runnable action) {}
+
     /** A handle to a detached action, which runs on its own thread and may never end. */
     interface Errand {
 

@@ -96,6 +96,22 @@ public final class ThreadScheduler implements Scheduler {
     }
 
     @Override
+    public void assist(Runnable action) {
+        if (threads.hasIdleCore()) {
+            var _ = start("assistant", () -> attempt(action));
+        }
+    }
+
+    private static long attempt(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // The caller repeats the work, and fails if the cause lasts.
+        }
+        return DONE;
+    }
+
+    @Override
     public Errand detach(String name, Runnable action) {
         Thread thread = engineThread(prefix + name, action);
         Errand errand = millis -> thread != Thread.currentThread() && endsWithin(thread, millis);

@@ -46,7 +46,7 @@ final class TreeFixture implements AutoCloseable {
     static final int STEP_BYTES = 2 * TABLE_BYTES;
 
     private static final int STEPS_MAX = 500;
-    private static final UUID STORE_ID = new UUID(1, 2);
+    static final UUID STORE_ID = new UUID(1, 2);
     private static final TableSettings SETTINGS = new TableSettings(STORE_ID, 42, 256, null);
 
     private static final ValueSettings VALUES = new ValueSettings(ValueSettings.NEVER, 1 << 20);
@@ -84,8 +84,12 @@ final class TreeFixture implements AutoCloseable {
     }
 
     TreeFixture(int runsPerLevel, int upperLevels, int tableBytes) {
+        this(runsPerLevel, upperLevels, tableBytes, SETTINGS);
+    }
+
+    TreeFixture(int runsPerLevel, int upperLevels, int tableBytes, TableSettings settings) {
         shape = new TreeShape(tableBytes, runsPerLevel, upperLevels, 256);
-        tools = new TreeTools(directory, SETTINGS, VALUES, shape, () -> ++lastNumber);
+        tools = new TreeTools(directory, settings, VALUES, shape, () -> ++lastNumber);
         picker = tools.picker();
         flusher = tools.flusher();
         compactor = tools.compactor();

@@ -1,0 +1,113 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.BlockCompressor;
+import dev.logkv.engine.fs.FileOutput;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+
+/**
+ * Compresses the blocks of a table and writes them in order. Confined to the table's writer.
+ *
+ * <p>Blocks wait here for a while, so that a thread on an idle core can compress them while the
+ * writer merges the next ones. That thread touches nothing but arrays, and the writer never waits
+ * for it: the writer itself compresses what is not ready. The file is the same either way.
+ */
+final class CompressionQueue {
+
+    /** The most bytes that wait. */
+    private static final int WAITING_BYTES_MAX = 512 << 10;
+
+    /** A helper is asked for after each this many bytes. */
+    private static final int BATCH_BYTES = 128 << 10;
+
+    /** At most the table's size so far divided by this waits, which keeps its estimate close. */
+    private static final int WAITING_PART = 4;
+
+    private final FileOutput output;
+    private final IndexBuilder index;
+    private final BlockCompressor compressor;
+    private final Executor helpers;
+    private final BlockPacker packer;
+    private final Queue<PlainBlock> waiting = new ArrayDeque<>();
+
+    /** The waiting blocks that no thread has begun to compress. */
+    private final Queue<PlainBlock> unclaimed = new ConcurrentLinkedQueue<>();
+
+    // All without compression.
+    private long waitingBytes;
+    private long writtenBytes;
+    private long batchBytes;
+
+    /** The expected length of the waiting blocks in the file. */
+    private long expectedBytes;
+
+    CompressionQueue(
+            FileOutput output, IndexBuilder index, BlockCompressor compressor, Executor helpers) {
+        this.output = output;
+        this.index = index;
+        this.compressor = compressor;
+        this.helpers = helpers;
+        this.packer = new BlockPacker(compressor);
+    }
+
+    void add(PlainBlock block) throws IOException {
+        waiting.add(block);
+        waitingBytes += block.dataBytes();
+        if (block.stored == null) {
+            unclaimed.add(block);
+            batchBytes += block.dataBytes();
+        }
+        if (batchBytes >= BATCH_BYTES) {
+            batchBytes = 0;
+            helpers.execute(this::help);
+        }
+        writeDownTo(Math.min(WAITING_BYTES_MAX, writtenBytes / WAITING_PART));
+    }
+
+    /** Writes all waiting blocks. */
+    void drain() throws IOException {
+        writeDownTo(0);
+    }
+
+    long expectedBytes() {
+        return expectedBytes;
+    }
+
+    /** Runs on another thread. */
+    private void help() {
+        BlockPacker own = new BlockPacker(compressor);
+        for (PlainBlock block = unclaimed.poll(); block != null; block = unclaimed.poll()) {
+            block.stored = own.stored(block);
+        }
+    }
+
+    private void writeDownTo(long bytes) throws IOException {
+        while (waitingBytes > bytes) {
+            write(waiting.remove());
+        }
+        expectedBytes = waitingBytes == 0 ? 0 : waitingBytes * output.position() / writtenBytes;
+    }
+
+    private void write(PlainBlock block) throws IOException {
+        byte[] stored;
+        while ((stored = block.stored) == null) {
+            PlainBlock next = Objects.requireNonNullElse(unclaimed.poll(), block);
+            next.stored = packer.stored(next);
+        }
+        int dataBytes = block.dataBytes();
+        output.startSection();
+        output.append(stored, 0, stored.length);
+        index.endBlock(
+                output,
+                block.separator,
+                dataBytes,
+                block.entries,
+                stored.length < dataBytes ? compressor.id() : 0);
+        waitingBytes -= dataBytes;
+        writtenBytes += dataBytes;
+    }
+}

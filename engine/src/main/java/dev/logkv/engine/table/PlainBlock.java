@@ -1,0 +1,65 @@
+package dev.logkv.engine.table;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A data block before its compression. One thread fills it; after that, any thread may compress it.
+ */
+final class PlainBlock {
+
+    /** A get steps through the entries of a packed block, so their number is limited too. */
+    static final int ENTRIES_MAX = 48;
+
+    /** The entries, without the array of their offsets. */
+    final byte[] bytes;
+
+    // For each entry: its sequence number, and the offsets of its header, key, value and end.
+    final long[] sequences = new long[ENTRIES_MAX];
+    final int[] heads = new int[ENTRIES_MAX];
+    final int[] keys = new int[ENTRIES_MAX];
+    final int[] values = new int[ENTRIES_MAX];
+    final int[] ends = new int[ENTRIES_MAX];
+
+    int entries;
+
+    /** The offset of the block's separator in the index. */
+    final long separator;
+
+    /**
+     * The bytes for the file, once they are known: compressed, unless they are as long as before.
+     */
+    volatile byte @Nullable [] stored;
+
+    PlainBlock(byte[] bytes, long separator) {
+        this.bytes = bytes;
+        this.separator = separator;
+    }
+
+    /** Records where the parts of the next entry are, so that the block need not be decoded. */
+    void note(long sequence, int head, int headBytes, int keyBytes, int end) {
+        sequences[entries] = sequence;
+        heads[entries] = head;
+        keys[entries] = head + headBytes;
+        values[entries] = head + headBytes + keyBytes;
+        ends[entries++] = end;
+    }
+
+    int entriesBytes() {
+        return ends[entries - 1];
+    }
+
+    /** Returns the length of the entries and of the array of their offsets. */
+    int dataBytes() {
+        return entriesBytes() + entries * EntryLayout.OFFSET_BYTES;
+    }
+
+    /** Returns the block as it is stored without compression. */
+    byte[] uncompressed() {
+        byte[] data = Arrays.copyOf(bytes, dataBytes());
+        for (int i = 0; i < entries; i++) {
+            EntryLayout.writeOffset(data, entriesBytes(), i, i == 0 ? 0 : ends[i - 1]);
+        }
+        return data;
+    }
+}
