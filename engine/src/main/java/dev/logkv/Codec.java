@@ -1,13 +1,16 @@
 package dev.logkv;
 
+import dev.logkv.engine.typed.CollectionCodec;
 import dev.logkv.engine.typed.FunctionCodec;
 import dev.logkv.engine.typed.ListCodec;
 import dev.logkv.engine.typed.NamedRecordCodec;
 import dev.logkv.engine.typed.RecordCodec;
 import dev.logkv.engine.typed.Scalars;
+import dev.logkv.engine.typed.SealedCodec;
 import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -82,11 +85,30 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a positional codec for a record whose components have built-in types: {@code int},
-     * {@code long}, {@code double}, {@code boolean} and their wrappers, {@link String}, {@code
-     * byte[]}, {@link java.time.Instant}, {@link java.util.UUID}, {@link java.math.BigInteger},
-     * {@link java.math.BigDecimal}, enums, records, and {@link List} and {@link java.util.Optional}
-     * of any of these. Components are stored by position. For a record that may evolve, use {@link
+     * Returns a codec for sets. Elements may be null. Decoded sets are unmodifiable, and do not
+     * keep the order of the original.
+     */
+    static <T> Codec<Set<T>> ofSet(Codec<T> elements) {
+        return CollectionCodec.ofSet(elements);
+    }
+
+    /**
+     * Returns a codec for maps. Keys and values may be null. Decoded maps are unmodifiable, and do
+     * not keep the order of the original.
+     */
+    static <K, V> Codec<Map<K, V>> ofMap(Codec<K> keys, Codec<V> values) {
+        return CollectionCodec.ofMap(keys, values);
+    }
+
+    /**
+     * Returns a positional codec for a record whose components have built-in types: {@code short},
+     * {@code int}, {@code long}, {@code float}, {@code double}, {@code boolean} and their wrappers,
+     * {@link String}, {@code byte[]}, {@link java.util.UUID}, {@link java.math.BigInteger}, {@link
+     * java.math.BigDecimal}, {@link java.time.Instant}, {@link java.time.LocalDate}, {@link
+     * java.time.LocalTime}, {@link java.time.LocalDateTime}, {@link java.time.OffsetDateTime},
+     * {@link java.time.Duration}, enums, records, sealed interfaces of records, and arrays, {@link
+     * List}, {@link Set}, {@link Map} and {@link java.util.Optional} of any of these. Components
+     * are stored by position. For a record that may evolve, use {@link
      * #ofNamedRecord(MethodHandles.Lookup, Class)}.
      *
      * @see #ofRecord(MethodHandles.Lookup, Class, Map)
@@ -103,8 +125,8 @@ public interface Codec<T> {
      * stored by position, so they can be renamed, but not removed, reordered or given another type.
      *
      * <p>New components can be added at the end. In values that were stored earlier, they decode as
-     * empty for a {@code List} or an {@code Optional}, as zero or false for a primitive, and as
-     * null otherwise. A compact constructor can replace null with another default:
+     * empty for a collection, an array or an {@code Optional}, as zero or false for a primitive,
+     * and as null otherwise. A compact constructor can replace null with another default:
      *
      * <pre>{@code
      * record Task(String title, Integer priority) { // priority was added later
@@ -126,7 +148,24 @@ public interface Codec<T> {
      */
     static <T extends Record> Codec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
-        return RecordCodec.of(lookup, type, codecs);
+        return ofRecord(lookup, type, codecs, Map.of());
+    }
+
+    /**
+     * Returns a codec like {@link #ofRecord(MethodHandles.Lookup, Class, Map)}, with custom codecs
+     * for single components.
+     *
+     * @param byType custom codecs by type
+     * @param byComponent custom codecs by the name of a component of this record, not of a nested
+     *     one. Each encodes the component's declared type, and takes precedence over {@code byType}
+     * @throws IllegalArgumentException also if the record has no component with such a name
+     */
+    static <T extends Record> Codec<T> ofRecord(
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            Map<Class<?>, Codec<?>> byType,
+            Map<String, Codec<?>> byComponent) {
+        return RecordCodec.of(lookup, type, byType, byComponent);
     }
 
     /**
@@ -138,8 +177,8 @@ public interface Codec<T> {
      *
      * <ul>
      *   <li>A reordered component is matched by name.
-     *   <li>An added component is empty for a {@code List} or an {@code Optional}, zero or false
-     *       for a primitive, and null otherwise.
+     *   <li>An added component is empty for a collection, an array or an {@code Optional}, zero or
+     *       false for a primitive, and null otherwise.
      *   <li>A renamed component needs {@link FormerNames}, and a removed one needs {@link
      *       RemovedComponents}. Otherwise the value is rejected, because writing it back would lose
      *       data. A value with a component that a newer program added is rejected too.
@@ -167,6 +206,42 @@ public interface Codec<T> {
      */
     static <T extends Record> Codec<T> ofNamedRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
-        return NamedRecordCodec.of(lookup, type, codecs);
+        return ofNamedRecord(lookup, type, codecs, Map.of());
+    }
+
+    /**
+     * Returns a codec like {@link #ofNamedRecord(MethodHandles.Lookup, Class, Map)}, with custom
+     * codecs for single components.
+     *
+     * @see #ofRecord(MethodHandles.Lookup, Class, Map, Map)
+     */
+    static <T extends Record> Codec<T> ofNamedRecord(
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            Map<Class<?>, Codec<?>> byType,
+            Map<String, Codec<?>> byComponent) {
+        return NamedRecordCodec.of(lookup, type, byType, byComponent);
+    }
+
+    /**
+     * Returns a codec for a sealed interface that permits only records and other such interfaces.
+     * It stores the simple name of the record's class, and the record as {@link
+     * #ofNamedRecord(MethodHandles.Lookup, Class)} does. Records can be added to the interface, but
+     * not renamed or removed.
+     *
+     * @throws IllegalArgumentException if the type is no such interface, if two records have the
+     *     same simple name, or if one of them has no codec
+     */
+    static <T> Codec<T> ofSealed(MethodHandles.Lookup lookup, Class<T> type) {
+        return ofSealed(lookup, type, Map.of());
+    }
+
+    /**
+     * Returns a codec like {@link #ofSealed(MethodHandles.Lookup, Class)}, with custom codecs by
+     * type.
+     */
+    static <T> Codec<T> ofSealed(
+            MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
+        return SealedCodec.of(lookup, type, codecs);
     }
 }

@@ -4,12 +4,20 @@ import dev.logkv.engine.typed.KeyTuple;
 import dev.logkv.engine.typed.MappedCodec;
 import dev.logkv.engine.typed.ReversedCodec;
 import dev.logkv.engine.typed.Scalars;
+import dev.logkv.engine.typed.Times;
 import java.lang.invoke.MethodHandles;
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -18,11 +26,11 @@ import java.util.function.Function;
  * that order. Each key has exactly one encoding, and {@link #decode} rejects all others. The
  * built-in codecs are immutable and thread-safe.
  *
- * <p>{@link #map} derives a codec for another type. Dates, for example, sort like their epoch days:
+ * <p>{@link #map} derives a codec for another type. Years, for example, sort like their numbers:
  *
  * <pre>{@code
- * KeyCodec<LocalDate> days = KeyCodec.ofLong().map(LocalDate::ofEpochDay, LocalDate::toEpochDay);
- * KeyCodec<LocalDate> newestFirst = days.reversed();
+ * KeyCodec<Year> years = KeyCodec.ofInt().map(Year::of, Year::getValue);
+ * KeyCodec<Year> newestFirst = years.reversed();
  * }</pre>
  *
  * <p>For composite keys, use {@linkplain #ofRecord records} or {@linkplain #ofTuple lists}.
@@ -78,6 +86,11 @@ public interface KeyCodec<T> extends Codec<T> {
         return Scalars.BYTES;
     }
 
+    /** Returns the codec for {@code short} keys, in signed numeric order. */
+    static KeyCodec<Short> ofShort() {
+        return Scalars.SHORT;
+    }
+
     /** Returns the codec for {@code int} keys, in signed numeric order. */
     static KeyCodec<Integer> ofInt() {
         return Scalars.INT;
@@ -96,6 +109,11 @@ public interface KeyCodec<T> extends Codec<T> {
         return Scalars.DOUBLE;
     }
 
+    /** Returns the codec for {@code float} keys, which sort as in {@link #ofDouble}. */
+    static KeyCodec<Float> ofFloat() {
+        return Scalars.FLOAT;
+    }
+
     /** Returns the codec for {@code boolean} keys, with false before true. */
     static KeyCodec<Boolean> ofBoolean() {
         return Scalars.BOOLEAN;
@@ -109,6 +127,34 @@ public interface KeyCodec<T> extends Codec<T> {
         return Scalars.INSTANT;
     }
 
+    /** Returns the codec for dates, in chronological order. */
+    static KeyCodec<LocalDate> ofLocalDate() {
+        return Times.DATE;
+    }
+
+    /** Returns the codec for times of day, in chronological order. */
+    static KeyCodec<LocalTime> ofLocalTime() {
+        return Times.TIME;
+    }
+
+    /** Returns the codec for dates with a time of day, in chronological order. */
+    static KeyCodec<LocalDateTime> ofLocalDateTime() {
+        return Times.DATE_TIME;
+    }
+
+    /**
+     * Returns the codec for dates with a time and an offset, which sort by their instant and then
+     * by their offset. The same instant with another offset is another key.
+     */
+    static KeyCodec<OffsetDateTime> ofOffsetDateTime() {
+        return Times.OFFSET_DATE_TIME;
+    }
+
+    /** Returns the codec for durations, in signed numeric order. */
+    static KeyCodec<Duration> ofDuration() {
+        return Times.DURATION;
+    }
+
     /**
      * Returns the codec for UUIDs. They sort like their hexadecimal text, as in databases and as
      * version 7 UUIDs require. This differs from {@link UUID#compareTo}.
@@ -120,6 +166,14 @@ public interface KeyCodec<T> extends Codec<T> {
     /** Returns the codec for integers of any size, in numeric order. */
     static KeyCodec<BigInteger> ofBigInteger() {
         return Scalars.BIG_INTEGER;
+    }
+
+    /**
+     * Returns the codec for decimals, in numeric order. The scale is not stored: 2.50 and 2.5 are
+     * the same key, which decodes as 2.5.
+     */
+    static KeyCodec<BigDecimal> ofBigDecimal() {
+        return Scalars.DECIMAL_KEY;
     }
 
     /**
@@ -170,5 +224,16 @@ public interface KeyCodec<T> extends Codec<T> {
     static <T extends Record> TupleCodec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, KeyCodec<?>... parts) {
         return KeyTuple.ofRecord(lookup, type, List.of(parts));
+    }
+
+    /**
+     * Returns a codec like {@link #ofRecord(MethodHandles.Lookup, Class, KeyCodec...)}, with the
+     * given codecs for the components that they name, and built-in codecs for the others.
+     *
+     * @throws IllegalArgumentException also if the record has no component with such a name
+     */
+    static <T extends Record> TupleCodec<T> ofRecord(
+            MethodHandles.Lookup lookup, Class<T> type, Map<String, KeyCodec<?>> byComponent) {
+        return KeyTuple.ofRecord(lookup, type, byComponent);
     }
 }

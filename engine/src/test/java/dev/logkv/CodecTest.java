@@ -280,10 +280,12 @@ class CodecTest {
 
     @Test
     void componentsWithoutCodec_areRefused() {
+        record Meeting(Thread host) {}
+
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Codec.ofRecord(MethodHandles.lookup(), Appointment.class))
-                .withMessageContaining("component day of ")
-                .withMessageContaining("no codec for java.time.LocalDate; pass one for this type");
+                .isThrownBy(() -> Codec.ofRecord(MethodHandles.lookup(), Meeting.class))
+                .withMessageContaining("component host of ")
+                .withMessageContaining("no codec for java.lang.Thread; pass one for this type");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Codec.ofRecord(MethodHandles.lookup(), Boxes.class))
                 .withMessageContaining("the type T cannot be resolved");

@@ -21,10 +21,10 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
 
     /** Creates a map view of an entire bucket. */
     public BucketMap(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
-        this(new TypedBucket<>(bucket, keys, values), Range.all());
+        this(new MapBucket<>(bucket, keys, values), Range.all());
     }
 
-    private BucketMap(TypedBucket<K, V> bucket, Range range) {
+    private BucketMap(MapBucket<K, V> bucket, Range range) {
         super(bucket, range);
     }
 

@@ -50,12 +50,19 @@ final class ComponentCodecs {
         return givenTypes.contains(type);
     }
 
-    /** Returns a frame for each component of a record. */
-    List<Frame> frames(RecordShape<?> shape) {
+    /**
+     * Returns a frame for each component of a record.
+     *
+     * @param byName the caller's codecs for single components
+     */
+    List<Frame> frames(RecordShape<?> shape, Map<String, Codec<?>> byName) {
+        shape.checkNames(byName.keySet());
         var found = new ArrayList<Frame>();
         for (int i = 0; i < shape.components().size(); i++) {
+            RecordShape.Component component = shape.components().get(i);
+            Codec<?> given = byName.get(component.name());
             try {
-                found.add(frame(shape.components().get(i).type()));
+                found.add(given == null ? frame(component.type()) : Frame.of(given, false));
             } catch (IllegalArgumentException e) {
                 throw Malformed.at(shape.place(i), e);
             }
@@ -63,10 +70,10 @@ final class ComponentCodecs {
         return List.copyOf(found);
     }
 
-    private Frame frame(Type type) {
+    Frame frame(Type type) {
         Class<?> raw = Types.rawWrapper(type);
         return raw == Optional.class && !known.containsKey(raw)
-                ? Frame.of(codec(Types.argument(type)), true)
+                ? Frame.of(codec(Types.argument(type, 0)), true)
                 : Frame.of(codec(type), false);
     }
 
@@ -80,7 +87,20 @@ final class ComponentCodecs {
             return codec;
         }
         if (raw == List.class) {
-            return new ListCodec(frame(Types.argument(type)));
+            return new ListCodec(frame(Types.argument(type, 0)));
+        }
+        if (raw == Set.class) {
+            return CollectionCodec.ofSet(frame(Types.argument(type, 0)));
+        }
+        if (raw == Map.class) {
+            return CollectionCodec.ofMap(
+                    frame(Types.argument(type, 0)), frame(Types.argument(type, 1)));
+        }
+        if (raw.isArray()) {
+            return CollectionCodec.ofArray(raw.componentType(), frame(raw.componentType()));
+        }
+        if (raw.isInterface() && raw.isSealed()) {
+            return new SealedCodec<>(raw, this);
         }
         if (raw.isRecord()) {
             return records.of(lookup, raw.asSubclass(Record.class), this);

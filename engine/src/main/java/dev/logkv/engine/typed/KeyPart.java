@@ -21,17 +21,15 @@ final class KeyPart {
 
     private KeyPart() {}
 
-    static <T> void write(KeyCodec<T> codec, T value, ByteArrayOutputStream target) {
+    /** Returns the encoding of a part, which the caller must not modify. */
+    static <T> byte[] encode(KeyCodec<T> codec, T value) {
         byte[] bytes = Types.encode(codec, value);
         int fixed = codec.fixedBytes();
-        if (fixed == 0) {
-            writeEscaped(bytes, target);
-        } else if (bytes.length == fixed) {
-            target.writeBytes(bytes);
-        } else {
+        if (fixed != 0 && bytes.length != fixed) {
             throw new IllegalStateException(
                     "a codec with fixedBytes() of " + fixed + " wrote " + bytes.length + " bytes");
         }
+        return fixed == 0 ? escaped(bytes) : bytes;
     }
 
     static <T> T read(KeyCodec<T> codec, ByteBuffer source) {
@@ -44,16 +42,23 @@ final class KeyPart {
         return codec.decode(bytes); // rejects a truncated part
     }
 
-    private static void writeEscaped(byte[] bytes, ByteArrayOutputStream target) {
+    private static byte[] escaped(byte[] bytes) {
+        int length = bytes.length + 1;
+        for (byte each : bytes) {
+            length += each == END || each == ESCAPE ? 1 : 0;
+        }
+        byte[] escaped = new byte[length];
+        int at = 0;
         for (byte each : bytes) {
             if (each == END || each == ESCAPE) {
-                target.write(ESCAPE);
-                target.write(each + 1);
+                escaped[at++] = ESCAPE;
+                escaped[at++] = (byte) (each + 1);
             } else {
-                target.write(each);
+                escaped[at++] = each;
             }
         }
-        target.write(END);
+        escaped[at] = END;
+        return escaped;
     }
 
     private static byte[] readEscaped(ByteBuffer source) {

@@ -2,11 +2,12 @@ package dev.logkv.engine.typed;
 
 import dev.logkv.KeyCodec;
 import dev.logkv.TupleCodec;
-import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -17,18 +18,24 @@ import org.jspecify.annotations.Nullable;
 public final class KeyTuple<T> implements TupleCodec<T> {
 
     private final List<KeyCodec<Object>> parts;
+
+    /** The names of the parts; none for a list. */
+    private final List<String> names;
+
     private final Function<T, @Nullable Object[]> split;
     private final Function<Object[], T> join;
     private final int fixedBytes;
 
     private KeyTuple(
             List<KeyCodec<Object>> parts,
+            List<String> names,
             Function<T, @Nullable Object[]> split,
             Function<Object[], T> join) {
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a composite key must have at least 1 part");
         }
         this.parts = parts;
+        this.names = names;
         this.split = split;
         this.join = join;
         boolean isFixed = parts.stream().allMatch(part -> part.fixedBytes() > 0);
@@ -37,7 +44,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
 
     /** Returns a codec for lists that have one element per part codec. */
     public static TupleCodec<List<Object>> ofList(List<KeyCodec<?>> parts) {
-        return new KeyTuple<>(untyped(parts), List::toArray, List::of);
+        return new KeyTuple<>(untyped(parts), List.of(), List::toArray, List::of);
     }
 
     /**
@@ -56,23 +63,41 @@ public final class KeyTuple<T> implements TupleCodec<T> {
                             + " components of "
                             + shape.typeName());
         }
-        return ofShape(shape, parts.isEmpty() ? byType(lookup, shape, Set.of(type)) : parts);
+        return ofShape(
+                shape, parts.isEmpty() ? byType(lookup, shape, Set.of(type), Map.of()) : parts);
+    }
+
+    /** Returns a codec for a record, with the given codecs for the components that they name. */
+    public static <T extends Record> TupleCodec<T> ofRecord(
+            MethodHandles.Lookup lookup, Class<T> type, Map<String, KeyCodec<?>> byName) {
+        RecordShape<T> shape = RecordShape.of(lookup, type);
+        shape.checkNames(byName.keySet());
+        return ofShape(shape, byType(lookup, shape, Set.of(type), byName));
     }
 
     private static <T extends Record> TupleCodec<T> ofShape(
             RecordShape<T> shape, List<KeyCodec<?>> parts) {
-        return new KeyTuple<>(untyped(parts), shape::split, shape::join);
+        return new KeyTuple<>(untyped(parts), shape.names(), shape::split, shape::join);
     }
 
     /**
      * Returns the built-in codecs for the component types.
      *
      * @param enclosing the record and the records that contain it, to detect recursive types
+     * @param byName the caller's codecs for single components
      */
     private static List<KeyCodec<?>> byType(
-            MethodHandles.Lookup lookup, RecordShape<?> shape, Set<Class<?>> enclosing) {
+            MethodHandles.Lookup lookup,
+            RecordShape<?> shape,
+            Set<Class<?>> enclosing,
+            Map<String, KeyCodec<?>> byName) {
         var codecs = new ArrayList<KeyCodec<?>>();
         for (int i = 0; i < shape.components().size(); i++) {
+            KeyCodec<?> given = byName.get(shape.components().get(i).name());
+            if (given != null) {
+                codecs.add(given);
+                continue;
+            }
             Class<?> type = Types.rawWrapper(shape.components().get(i).type());
             KeyCodec<?> codec = Scalars.ofType(type);
             if (codec == null && type.isRecord() && !enclosing.contains(type)) {
@@ -80,7 +105,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
                 Set<Class<?>> all =
                         Stream.concat(enclosing.stream(), Stream.of(type))
                                 .collect(Collectors.toUnmodifiableSet());
-                codec = ofShape(inner, byType(lookup, inner, all));
+                codec = ofShape(inner, byType(lookup, inner, all, Map.of()));
             }
             if (codec == null) {
                 throw new IllegalArgumentException(
@@ -97,6 +122,14 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     @SuppressWarnings("unchecked") // encoding rejects a value of the wrong type
     private static List<KeyCodec<Object>> untyped(List<KeyCodec<?>> parts) {
         return parts.stream().map(part -> (KeyCodec<Object>) part).toList();
+    }
+
+    List<KeyCodec<Object>> parts() {
+        return parts;
+    }
+
+    List<String> names() {
+        return names;
     }
 
     @Override
@@ -122,20 +155,25 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     }
 
     private byte[] write(@Nullable Object[] values) {
-        var target = new ByteArrayOutputStream();
-        for (int i = 0; i < values.length; i++) {
-            Object value = values[i];
-            if (value == null) {
-                throw new IllegalArgumentException(
-                        "part " + (i + 1) + " of a key is null; key parts must not be null");
-            }
-            try {
-                KeyPart.write(parts.get(i), value, target);
-            } catch (IllegalArgumentException e) {
-                throw Malformed.at("part " + (i + 1) + " of a key", e);
-            }
+        byte[] key = values.length == 0 ? new byte[0] : encodePart(0, values[0]);
+        for (int i = 1; i < values.length; i++) {
+            byte[] part = encodePart(i, values[i]);
+            key = Arrays.copyOf(key, key.length + part.length);
+            System.arraycopy(part, 0, key, key.length - part.length, part.length);
         }
-        return target.toByteArray();
+        return key;
+    }
+
+    private byte[] encodePart(int index, @Nullable Object value) {
+        if (value == null) {
+            throw new IllegalArgumentException(
+                    "part " + (index + 1) + " of a key is null; key parts must not be null");
+        }
+        try {
+            return KeyPart.encode(parts.get(index), value);
+        } catch (IllegalArgumentException e) {
+            throw Malformed.at("part " + (index + 1) + " of a key", e);
+        }
     }
 
     @Override
@@ -162,6 +200,6 @@ public final class KeyTuple<T> implements TupleCodec<T> {
 
     @Override
     public TupleCodec<T> reversed() {
-        return new KeyTuple<>(parts.stream().map(KeyCodec::reversed).toList(), split, join);
+        return new KeyTuple<>(parts.stream().map(KeyCodec::reversed).toList(), names, split, join);
     }
 }

@@ -23,6 +23,10 @@ public final class ListCodec implements Codec<List<@Nullable Object>> {
         return (Codec<List<T>>) (Codec<?>) new ListCodec(Frame.of(elements, false));
     }
 
+    Frame element() {
+        return element;
+    }
+
     @Override
     public byte[] encode(List<@Nullable Object> value) {
         var target = new ByteArrayOutputStream();

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class MapNavigation<K, V> extends AbstractMap<K, V>
         implements ConcurrentNavigableMap<K, V> permits BucketMap {
 
-    final TypedBucket<K, V> bucket;
+    final MapBucket<K, V> bucket;
 
     /** The key range and direction of this view. */
     final Range range;
 
-    MapNavigation(TypedBucket<K, V> bucket, Range range) {
+    MapNavigation(MapBucket<K, V> bucket, Range range) {
         this.bucket = bucket;
         this.range = range;
     }

@@ -12,14 +12,34 @@ public final class MappedCodec<T, U> implements KeyCodec<U> {
     private final Function<? super T, ? extends U> decode;
     private final Function<? super U, ? extends T> encode;
 
+    private final boolean isEnum;
+
     /** Creates the codec. The functions must be inverses of each other. */
     public MappedCodec(
             KeyCodec<T> stored,
             Function<? super T, ? extends U> decode,
             Function<? super U, ? extends T> encode) {
+        this(stored, decode, encode, false);
+    }
+
+    MappedCodec(
+            KeyCodec<T> stored,
+            Function<? super T, ? extends U> decode,
+            Function<? super U, ? extends T> encode,
+            boolean isEnum) {
+        this.isEnum = isEnum;
         this.stored = stored;
         this.decode = requireNonNull(decode);
         this.encode = requireNonNull(encode);
+    }
+
+    /** Returns whether the functions are the built-in ones for an enum. */
+    boolean isEnum() {
+        return isEnum;
+    }
+
+    KeyCodec<T> stored() {
+        return stored;
     }
 
     @Override

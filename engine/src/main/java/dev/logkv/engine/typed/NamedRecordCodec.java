@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     /** The index that marks a removed component. */
     private static final int REMOVED = -1;
 
-    private static final Frame TEXT = Frame.of(Scalars.STRING, false);
+    static final Frame TEXT = Frame.of(Scalars.STRING, false);
     private static final Frame SKIPPED = Frame.of(Scalars.BYTES, false);
 
     private final RecordShape<T> shape;
@@ -49,11 +51,22 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     /** Maps each current, former and removed name to its component index. */
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    private NamedRecordCodec(MethodHandles.Lookup lookup, Class<T> type, ComponentCodecs codecs) {
+    private NamedRecordCodec(
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            ComponentCodecs codecs,
+            Map<String, Codec<?>> byName) {
         shape = RecordShape.of(lookup, type);
         codecs.add(type, this); // registered first, because a record may contain itself
-        frames = codecs.frames(shape);
-        tags = shape.components().stream().map(each -> TypeTags.of(each.type(), codecs)).toList();
+        frames = codecs.frames(shape, byName);
+        tags =
+                shape.components().stream()
+                        .map(
+                                each ->
+                                        byName.containsKey(each.name())
+                                                ? TypeTags.ofGiven(each.type())
+                                                : TypeTags.of(each.type(), codecs))
+                        .toList();
         order =
                 IntStream.range(0, frames.size())
                         .boxed()
@@ -64,9 +77,35 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
 
     /** Returns the codec for a record. The given codecs take precedence over the built-in ones. */
     public static <T extends Record> Codec<T> of(
-            MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
-        return new NamedRecordCodec<>(
-                lookup, type, new ComponentCodecs(lookup, codecs, NamedRecordCodec::new));
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            Map<Class<?>, Codec<?>> byType,
+            Map<String, Codec<?>> byName) {
+        return new NamedRecordCodec<>(lookup, type, components(lookup, byType), byName);
+    }
+
+    /** Returns a resolver that stores nested records as named records. */
+    static ComponentCodecs components(MethodHandles.Lookup lookup, Map<Class<?>, Codec<?>> given) {
+        return new ComponentCodecs(
+                lookup,
+                given,
+                (_, type, codecs) -> new NamedRecordCodec<>(lookup, type, codecs, Map.of()));
+    }
+
+    List<String> names() {
+        return shape.names();
+    }
+
+    List<Frame> frames() {
+        return frames;
+    }
+
+    /** Maps each former name to the current one, and each removed name to the empty string. */
+    SortedMap<String, String> formerNames() {
+        var former = new TreeMap<String, String>();
+        indexes.forEach((name, index) -> former.put(name, index == REMOVED ? "" : name(index)));
+        names().forEach(former::remove);
+        return former;
     }
 
     private void declareNames(Class<T> type) {
@@ -142,14 +181,14 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         }
         for (int i = 0; i < parts.length; i++) {
             if (!isStored[i]) {
-                parts[i] = Types.missing(shape.components().get(i).type());
+                parts[i] = Types.missing(shape.components().get(i).type(), frames.get(i));
             }
         }
         return shape.join(parts);
     }
 
     /** Validates the header and returns the number of stored components. */
-    private static int readHeader(ByteBuffer source) {
+    static int readHeader(ByteBuffer source) {
         if (source.remaining() < HEADER_BYTES || (source.get() & 0xff) != MARKER) {
             throw Malformed.bytes(
                     "a Codec.ofNamedRecord value (use Codec.ofRecord to read its own values)",
@@ -161,7 +200,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return source.get() & 0xff;
     }
 
-    private static String readText(ByteBuffer source) {
+    static String readText(ByteBuffer source) {
         if (TEXT.read(source) instanceof String text) {
             return text;
         }

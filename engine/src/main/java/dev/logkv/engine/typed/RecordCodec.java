@@ -18,21 +18,37 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
     private final List<Frame> frames;
 
     /** Registers the codec before resolving its components, because a record may contain itself. */
-    private RecordCodec(RecordShape<T> shape, Class<T> type, ComponentCodecs codecs) {
-        this.shape = shape;
+    private RecordCodec(
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            ComponentCodecs codecs,
+            Map<String, Codec<?>> byName) {
+        shape = RecordShape.of(lookup, type);
         codecs.add(type, this);
-        frames = codecs.frames(shape);
+        frames = codecs.frames(shape, byName);
     }
 
     /** Returns the codec for a record. The given codecs take precedence over the built-in ones. */
     public static <T extends Record> Codec<T> of(
-            MethodHandles.Lookup lookup, Class<T> type, Map<Class<?>, Codec<?>> codecs) {
-        return of(lookup, type, new ComponentCodecs(lookup, codecs, RecordCodec::of));
+            MethodHandles.Lookup lookup,
+            Class<T> type,
+            Map<Class<?>, Codec<?>> byType,
+            Map<String, Codec<?>> byName) {
+        return new RecordCodec<>(
+                lookup, type, new ComponentCodecs(lookup, byType, RecordCodec::nested), byName);
     }
 
-    static <T extends Record> Codec<T> of(
+    private static <T extends Record> Codec<T> nested(
             MethodHandles.Lookup lookup, Class<T> type, ComponentCodecs codecs) {
-        return new RecordCodec<>(RecordShape.of(lookup, type), type, codecs);
+        return new RecordCodec<>(lookup, type, codecs, Map.of());
+    }
+
+    List<String> names() {
+        return shape.names();
+    }
+
+    List<Frame> frames() {
+        return frames;
     }
 
     @Override
@@ -70,7 +86,7 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
                 parts[i] =
                         i < stored
                                 ? frames.get(i).read(source)
-                                : Types.missing(shape.components().get(i).type());
+                                : Types.missing(shape.components().get(i).type(), frames.get(i));
             } catch (IllegalArgumentException e) {
                 throw Malformed.at(shape.place(i), e);
             }

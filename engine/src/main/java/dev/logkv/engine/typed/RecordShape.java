@@ -7,6 +7,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,20 @@ final class RecordShape<T extends Record> {
 
     List<Component> components() {
         return components;
+    }
+
+    List<String> names() {
+        return components.stream().map(Component::name).toList();
+    }
+
+    /** Rejects names that are not those of components. */
+    void checkNames(Set<String> names) {
+        for (String name : names) {
+            if (!names().contains(name)) {
+                throw new IllegalArgumentException(
+                        "%s has no component '%s', only %s".formatted(typeName(), name, names()));
+            }
+        }
     }
 
     /** Returns a description of a component for error messages. */

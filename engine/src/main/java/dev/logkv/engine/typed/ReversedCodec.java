@@ -1,7 +1,6 @@
 package dev.logkv.engine.typed;
 
 import dev.logkv.KeyCodec;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
@@ -19,9 +18,7 @@ public final class ReversedCodec<T> implements KeyCodec<T> {
 
     @Override
     public byte[] encode(T value) {
-        var part = new ByteArrayOutputStream();
-        KeyPart.write(ascending, value, part);
-        return inverted(part.toByteArray());
+        return inverted(KeyPart.encode(ascending, value));
     }
 
     @Override

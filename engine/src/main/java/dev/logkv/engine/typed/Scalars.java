@@ -5,7 +5,12 @@ import dev.logkv.KeyCodec;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +25,13 @@ public final class Scalars {
 
     public static final KeyCodec<byte[]> BYTES = new BytesCodec();
 
+    public static final KeyCodec<Short> SHORT =
+            new FixedCodec<>(
+                    "a short",
+                    Short.BYTES,
+                    (target, value) -> target.putShort((short) (value ^ Short.MIN_VALUE)),
+                    source -> (short) (source.getShort() ^ Short.MIN_VALUE));
+
     public static final KeyCodec<Integer> INT =
             new FixedCodec<>(
                     "an int",
@@ -33,6 +45,9 @@ public final class Scalars {
                     Long.BYTES,
                     (target, value) -> target.putLong(value ^ Long.MIN_VALUE),
                     source -> source.getLong() ^ Long.MIN_VALUE);
+
+    public static final KeyCodec<Float> FLOAT =
+            new FixedCodec<>("a float", Float.BYTES, Scalars::writeFloat, Scalars::readFloat);
 
     public static final KeyCodec<Double> DOUBLE =
             new FixedCodec<>("a double", Double.BYTES, Scalars::writeDouble, Scalars::readDouble);
@@ -64,6 +79,9 @@ public final class Scalars {
 
     public static final KeyCodec<BigInteger> BIG_INTEGER = new BigIntegerCodec();
 
+    /** A decimal in numeric order, which does not preserve the scale. */
+    public static final KeyCodec<BigDecimal> DECIMAL_KEY = new DecimalCodec();
+
     /** A plain big-endian long. Its sign bit is not inverted, so it does not preserve order. */
     public static final Codec<Long> COUNTER =
             new FunctionCodec<>(
@@ -75,16 +93,24 @@ public final class Scalars {
             new FunctionCodec<>(value -> STRING.encode(value.toString()), Scalars::readBigDecimal);
 
     private static final Map<Class<?>, KeyCodec<?>> BY_TYPE =
-            Map.of(
-                    String.class, STRING,
-                    byte[].class, BYTES,
-                    Integer.class, INT,
-                    Long.class, LONG,
-                    Double.class, DOUBLE,
-                    Boolean.class, BOOLEAN,
-                    Instant.class, INSTANT,
-                    UUID.class, UUIDS,
-                    BigInteger.class, BIG_INTEGER);
+            Map.ofEntries(
+                    Map.entry(String.class, STRING),
+                    Map.entry(byte[].class, BYTES),
+                    Map.entry(Short.class, SHORT),
+                    Map.entry(Integer.class, INT),
+                    Map.entry(Long.class, LONG),
+                    Map.entry(Float.class, FLOAT),
+                    Map.entry(Double.class, DOUBLE),
+                    Map.entry(Boolean.class, BOOLEAN),
+                    Map.entry(Instant.class, INSTANT),
+                    Map.entry(UUID.class, UUIDS),
+                    Map.entry(BigInteger.class, BIG_INTEGER),
+                    Map.entry(BigDecimal.class, DECIMAL_KEY),
+                    Map.entry(LocalDate.class, Times.DATE),
+                    Map.entry(LocalTime.class, Times.TIME),
+                    Map.entry(LocalDateTime.class, Times.DATE_TIME),
+                    Map.entry(OffsetDateTime.class, Times.OFFSET_DATE_TIME),
+                    Map.entry(Duration.class, Times.DURATION));
 
     private static final long NAN_BITS = Double.doubleToLongBits(Double.NaN);
 
@@ -94,7 +120,8 @@ public final class Scalars {
 
     /** Returns a codec that stores enum constants by name. */
     public static <E extends Enum<E>> KeyCodec<E> ofEnum(Class<E> type) {
-        return STRING.map(name -> Enum.valueOf(type, name), Enum::name);
+        return new MappedCodec<String, E>(
+                STRING, name -> Enum.valueOf(type, name), Enum::name, true);
     }
 
     /** Returns the built-in codec for a non-primitive class, or null if it is not a scalar type. */
@@ -117,6 +144,21 @@ public final class Scalars {
         double value = Double.longBitsToDouble(bits);
         if (Double.isNaN(value) && bits != NAN_BITS) {
             throw Malformed.bytes("a double (NaN must be FF F8 followed by zeros)", source);
+        }
+        return value;
+    }
+
+    private static void writeFloat(ByteBuffer target, float value) {
+        int bits = Float.floatToIntBits(value);
+        target.putInt(bits ^ (bits >> 31 | Integer.MIN_VALUE));
+    }
+
+    private static float readFloat(ByteBuffer source) {
+        int stored = source.getInt();
+        int bits = stored ^ (~stored >> 31 | Integer.MIN_VALUE);
+        float value = Float.intBitsToFloat(bits);
+        if (Float.floatToIntBits(value) != bits) {
+            throw Malformed.bytes("a float (NaN must be FF C0 followed by zeros)", source);
         }
         return value;
     }

@@ -6,10 +6,16 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +24,9 @@ import java.util.stream.Stream;
 final class TypeTags {
 
     private static final String LIST = "[";
+    private static final String SET = "{";
+    private static final String MAP = "<";
+    private static final String SEALED = "V";
     private static final String GIVEN = ":";
     private static final Map<Class<?>, String> TAGS =
             Map.ofEntries(
@@ -31,6 +40,13 @@ final class TypeTags {
                     Map.entry(UUID.class, "U"),
                     Map.entry(BigInteger.class, "N"),
                     Map.entry(BigDecimal.class, "M"),
+                    Map.entry(Short.class, "H"),
+                    Map.entry(Float.class, "F"),
+                    Map.entry(LocalDate.class, "d"),
+                    Map.entry(LocalTime.class, "t"),
+                    Map.entry(LocalDateTime.class, "l"),
+                    Map.entry(OffsetDateTime.class, "o"),
+                    Map.entry(Duration.class, "p"),
                     Map.entry(Enum.class, "E"),
                     Map.entry(Record.class, "R"));
 
@@ -40,15 +56,35 @@ final class TypeTags {
     static String of(Type type, ComponentCodecs codecs) {
         Class<?> raw = Types.rawWrapper(type);
         if (codecs.isGiven(raw)) {
-            return GIVEN + simpleName(type);
+            return ofGiven(type);
         }
         if (raw == Optional.class) {
-            return of(Types.argument(type), codecs);
+            return of(Types.argument(type, 0), codecs);
         }
         if (raw == List.class) {
-            return LIST + of(Types.argument(type), codecs);
+            return LIST + of(Types.argument(type, 0), codecs);
+        }
+        if (raw.isArray() && raw != byte[].class) {
+            return LIST + of(raw.componentType(), codecs);
+        }
+        if (raw == Set.class) {
+            return SET + of(Types.argument(type, 0), codecs);
+        }
+        if (raw == Map.class) {
+            return MAP
+                    + of(Types.argument(type, 0), codecs)
+                    + ","
+                    + of(Types.argument(type, 1), codecs);
+        }
+        if (raw.isInterface()) {
+            return SEALED;
         }
         return requireNonNull(TAGS.get(raw.isEnum() || raw.isRecord() ? raw.getSuperclass() : raw));
+    }
+
+    /** Returns the tag of a type whose codec the caller has passed. */
+    static String ofGiven(Type type) {
+        return GIVEN + simpleName(type);
     }
 
     private static String simpleName(Type type) {
@@ -75,6 +111,13 @@ final class TypeTags {
     private static String describeElement(String tag) {
         if (tag.startsWith(GIVEN)) {
             return tag.substring(GIVEN.length()) + " with a custom codec";
+        }
+        if (tag.startsWith(SET) || tag.startsWith(MAP) || tag.equals(SEALED)) {
+            String kind =
+                    tag.startsWith(SET)
+                            ? "a Set"
+                            : tag.startsWith(MAP) ? "a Map" : "a sealed interface";
+            return kind + " with the tag '" + tag + "'";
         }
         for (Map.Entry<Class<?>, String> known : TAGS.entrySet()) {
             if (known.getValue().equals(tag)) {

@@ -29,10 +29,10 @@ final class Types {
         };
     }
 
-    /** Returns the only argument of a type such as {@code List<String>}. */
-    static Type argument(Type type) {
+    /** Returns an argument of a type such as {@code List<String>}. */
+    static Type argument(Type type, int index) {
         if (type instanceof ParameterizedType generic) {
-            return generic.getActualTypeArguments()[0];
+            return generic.getActualTypeArguments()[index];
         }
         throw new IllegalArgumentException(
                 type.getTypeName()
@@ -55,7 +55,10 @@ final class Types {
     }
 
     /** Returns the default for a component that is missing from an older stored value. */
-    static @Nullable Object missing(Type type) {
+    static @Nullable Object missing(Type type, Frame frame) {
+        if (frame.codec() instanceof CollectionCodec<?> collection && !frame.isOptional()) {
+            return collection.decode(new byte[0]);
+        }
         if (type instanceof Class<?> plain) {
             return plain.isPrimitive() ? Array.get(Array.newInstance(plain, 1), 0) : null;
         }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are passed already encoded, because the map first checks them against its bounds.
  */
-final class TypedBucket<K, V> {
+final class MapBucket<K, V> {
 
     private final MapSource bucket;
     private final KeyCodec<K> keys;
     private final Codec<V> values;
     private final Comparator<K> comparator;
 
-    TypedBucket(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
+    MapBucket(MapSource bucket, KeyCodec<K> keys, Codec<V> values) {
         this.bucket = bucket;
         this.keys = requireNonNull(keys);
         this.values = requireNonNull(values);

@@ -1,0 +1,221 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import dev.logkv.TupleCodec;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes keys and values by their {@link Schema}, without the program's classes, and encodes keys
+ * from text. A record becomes a map by component name, a collection a list, and what a custom codec
+ * wrote stays bytes. Malformed input causes an {@link IllegalArgumentException}.
+ */
+public final class SchemaCodec {
+
+    private static final Frame BYTES = Frame.of(Scalars.BYTES, false);
+
+    /** The schemas that enclose the one being decoded, innermost first. */
+    private final List<Schema> enclosing = new ArrayList<>();
+
+    private SchemaCodec() {}
+
+    /** Decodes a key or a value. */
+    public static Object decode(Schema schema, byte[] bytes) {
+        return new SchemaCodec().read(schema, bytes);
+    }
+
+    /**
+     * Encodes a key from the text of its scalars, in order.
+     *
+     * @param isPrefix whether the leading components of a composite key suffice
+     */
+    public static byte[] encodeKey(Schema schema, List<String> texts, boolean isPrefix) {
+        Iterator<String> rest = texts.iterator();
+        byte[] key;
+        if (isPrefix && keyCodec(schema) instanceof TupleCodec<?> tuple) {
+            var parts = new ArrayList<Object>();
+            while (rest.hasNext() && parts.size() < schema.parts().size()) {
+                parts.add(parse(schema.parts().get(parts.size()), rest));
+            }
+            key = tuple.prefix(parts.toArray());
+        } else {
+            key = keyCodec(schema).encode(parse(schema, rest));
+        }
+        if (rest.hasNext()) {
+            throw new IllegalArgumentException("there are too many components");
+        }
+        return key;
+    }
+
+    private static Object parse(Schema schema, Iterator<String> texts) {
+        if (!texts.hasNext()) {
+            throw new IllegalArgumentException("the component " + schema + " is missing");
+        }
+        if (schema.kind().equals(Schema.REVERSED)) {
+            return parse(schema.parts().getFirst(), texts);
+        }
+        if (schema.kind().equals(Schema.KEY)) {
+            return schema.parts().stream().map(part -> parse(part, texts)).toList();
+        }
+        String text = texts.next();
+        Schemas.Scalar scalar = Schemas.scalar(schema.kind());
+        try {
+            return scalar == null ? HexFormat.of().parseHex(text) : scalar.parser().apply(text);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a value for " + schema, e);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // parse returns values of the codec's type
+    private static KeyCodec<Object> keyCodec(Schema schema) {
+        List<KeyCodec<?>> parts =
+                schema.parts().stream().<KeyCodec<?>>map(SchemaCodec::keyCodec).toList();
+        Schemas.Scalar scalar = Schemas.scalar(schema.kind());
+        KeyCodec<?> codec =
+                switch (schema.kind()) {
+                    case Schema.KEY -> KeyTuple.ofList(parts);
+                    case Schema.REVERSED -> new ReversedCodec<>(parts.getFirst());
+                    default ->
+                            scalar != null && scalar.codec() instanceof KeyCodec<?> key
+                                    ? key
+                                    : custom(schema.kind());
+                };
+        return (KeyCodec<Object>) codec;
+    }
+
+    private static KeyCodec<byte[]> custom(String kind) {
+        if (!kind.startsWith(Schema.CUSTOM)) {
+            throw new IllegalArgumentException("this release does not know the codec " + kind);
+        }
+        int fixed = Integer.parseInt("0" + kind.substring(Schema.CUSTOM.length()));
+        return new KeyCodec<>() {
+            @Override
+            public byte[] encode(byte[] value) {
+                return decode(value);
+            }
+
+            @Override
+            public byte[] decode(byte[] bytes) {
+                if (fixed != 0 && bytes.length != fixed) {
+                    throw Malformed.bytes(fixed + " bytes", bytes);
+                }
+                return bytes;
+            }
+
+            @Override
+            public int fixedBytes() {
+                return fixed;
+            }
+        };
+    }
+
+    /** Replaces the lists of a decoded key with maps, where its components have names. */
+    private static Object labeled(Schema schema, Object key) {
+        if (schema.kind().equals(Schema.REVERSED)) {
+            return labeled(schema.parts().getFirst(), key);
+        }
+        if (!(key instanceof List<?> parts)) {
+            return key;
+        }
+        var named = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < parts.size(); i++) {
+            Schema part = schema.parts().get(i);
+            named.put(part.label().isEmpty() ? "" + i : part.label(), labeled(part, parts.get(i)));
+        }
+        return schema.parts().getFirst().label().isEmpty() ? List.copyOf(named.values()) : named;
+    }
+
+    private Object read(Schema schema, byte[] bytes) {
+        if (schema.kind().startsWith(Schema.UP)) {
+            int levels = Integer.parseInt(schema.kind().substring(Schema.UP.length()));
+            var outer = new SchemaCodec();
+            outer.enclosing.addAll(enclosing.subList(levels, enclosing.size()));
+            return outer.read(enclosing.get(levels - 1), bytes);
+        }
+        Schemas.Scalar scalar = Schemas.scalar(schema.kind());
+        if (scalar != null) {
+            return scalar.codec().decode(bytes);
+        }
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        enclosing.addFirst(schema);
+        Object value =
+                switch (schema.kind()) {
+                    case Schema.LIST, Schema.SET ->
+                            new ListCodec(frame(schema.parts().getFirst())).decode(bytes);
+                    case Schema.MAP ->
+                            CollectionCodec.ofMap(
+                                            frame(schema.parts().getFirst()),
+                                            frame(schema.parts().getLast()))
+                                    .decode(bytes);
+                    case Schema.RECORD -> readRecord(schema, source);
+                    case Schema.NAMED -> readNamed(schema, source);
+                    case Schema.SEALED -> {
+                        Schema part = part(schema, NamedRecordCodec.readText(source));
+                        byte[] rest = Arrays.copyOfRange(bytes, source.position(), bytes.length);
+                        yield Map.of(part.label(), read(part, rest));
+                    }
+                    default -> labeled(schema, keyCodec(schema).decode(bytes));
+                };
+        enclosing.removeFirst();
+        return value;
+    }
+
+    private Object readRecord(Schema schema, ByteBuffer source) {
+        int count = source.hasRemaining() ? source.get() & 0xff : Integer.MAX_VALUE;
+        if (count > schema.parts().size()) {
+            throw Malformed.bytes("at most " + schema.parts().size() + " components", source);
+        }
+        var record = new LinkedHashMap<String, @Nullable Object>();
+        for (Schema part : schema.parts().subList(0, count)) {
+            record.put(part.label(), frame(part).read(source));
+        }
+        return complete(record, source);
+    }
+
+    private Object readNamed(Schema schema, ByteBuffer source) {
+        var stored = new LinkedHashMap<String, @Nullable Object>();
+        for (int left = NamedRecordCodec.readHeader(source); left > 0; left--) {
+            Schema part = part(schema, NamedRecordCodec.readText(source));
+            NamedRecordCodec.readText(source); // the type tag
+            if (part.kind().equals(Schema.REMOVED)) {
+                BYTES.read(source);
+            } else {
+                stored.put(part.label(), frame(part).read(source));
+            }
+        }
+        var declared = new LinkedHashMap<String, @Nullable Object>();
+        schema.parts().stream()
+                .map(Schema::label)
+                .filter(stored::containsKey)
+                .forEach(name -> declared.put(name, stored.get(name)));
+        return complete(declared, source);
+    }
+
+    private static Object complete(Object record, ByteBuffer source) {
+        if (source.hasRemaining()) {
+            throw Malformed.bytes("nothing after the last component", source);
+        }
+        return record;
+    }
+
+    private static Schema part(Schema schema, String name) {
+        Schema part = schema.part(name);
+        if (part == null) {
+            throw new IllegalArgumentException("'" + name + "' is not part of " + schema);
+        }
+        return part;
+    }
+
+    private Frame frame(Schema schema) {
+        return Frame.of(Codec.<Object>of(_ -> new byte[0], bytes -> read(schema, bytes)), false);
+    }
+}

@@ -1,0 +1,151 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the {@link Schema} of a codec. */
+public final class Schemas {
+
+    /** A scalar codec, with its kind and the parser of its values' text. */
+    record Scalar(String kind, Codec<?> codec, Function<String, ?> parser) {}
+
+    /** On disk: never change a kind. */
+    private static final List<Scalar> SCALARS =
+            List.of(
+                    new Scalar("string", Scalars.STRING, text -> text),
+                    new Scalar("bytes", Scalars.BYTES, HexFormat.of()::parseHex),
+                    new Scalar("boolean", Scalars.BOOLEAN, Schemas::parseBoolean),
+                    new Scalar("short", Scalars.SHORT, Short::valueOf),
+                    new Scalar("int", Scalars.INT, Integer::valueOf),
+                    new Scalar("long", Scalars.LONG, Long::valueOf),
+                    new Scalar("counter", Scalars.COUNTER, Long::valueOf),
+                    new Scalar("float", Scalars.FLOAT, Float::valueOf),
+                    new Scalar("double", Scalars.DOUBLE, Double::valueOf),
+                    new Scalar("bigInteger", Scalars.BIG_INTEGER, BigInteger::new),
+                    new Scalar("decimal", Scalars.BIG_DECIMAL, BigDecimal::new),
+                    new Scalar("decimalKey", Scalars.DECIMAL_KEY, BigDecimal::new),
+                    new Scalar("uuid", Scalars.UUIDS, UUID::fromString),
+                    new Scalar("instant", Scalars.INSTANT, Instant::parse),
+                    new Scalar("date", Times.DATE, LocalDate::parse),
+                    new Scalar("time", Times.TIME, LocalTime::parse),
+                    new Scalar("dateTime", Times.DATE_TIME, LocalDateTime::parse),
+                    new Scalar("offsetDateTime", Times.OFFSET_DATE_TIME, OffsetDateTime::parse),
+                    new Scalar("duration", Times.DURATION, Duration::parse));
+
+    /** The codecs that enclose the one being described, innermost first. */
+    private final List<Codec<?>> enclosing = new ArrayList<>();
+
+    private boolean mayConvert;
+
+    private Schemas() {}
+
+    /** Returns the schema of a codec. */
+    public static Schema of(Codec<?> codec) {
+        return new Schemas().describe(codec);
+    }
+
+    /**
+     * Returns whether a codec is known to decode a value that equals the encoded one. A function of
+     * the program may round or normalize, and so do decimal keys.
+     */
+    public static boolean isLossless(Codec<?> codec) {
+        var schemas = new Schemas();
+        return !schemas.describe(codec).hasCustomPart() && !schemas.mayConvert;
+    }
+
+    /** Returns the scalar of a kind, or null. */
+    static @Nullable Scalar scalar(String kind) {
+        return SCALARS.stream().filter(each -> each.kind.equals(kind)).findFirst().orElse(null);
+    }
+
+    private Schema describe(Codec<?> codec) {
+        mayConvert |= codec == Scalars.DECIMAL_KEY;
+        if (codec instanceof MappedCodec<?, ?> mapped) {
+            mayConvert |= !mapped.isEnum();
+            return describe(mapped.stored());
+        }
+        for (int i = 0; i < enclosing.size(); i++) {
+            if (enclosing.get(i) == codec) {
+                return Schema.of(Schema.UP + (i + 1));
+            }
+        }
+        enclosing.addFirst(codec);
+        Schema schema =
+                switch (codec) {
+                    case ReversedCodec<?> reversed ->
+                            Schema.of(Schema.REVERSED, describe(reversed.reversed()));
+                    case KeyTuple<?> key -> composite(Schema.KEY, key.names(), key.parts());
+                    case ListCodec list -> Schema.of(Schema.LIST, describe(list.element().codec()));
+                    case CollectionCodec<?> collection ->
+                            composite(collection.kind(), List.of(), codecs(collection.frames()));
+                    case RecordCodec<?> record ->
+                            composite(Schema.RECORD, record.names(), codecs(record.frames()));
+                    case NamedRecordCodec<?> record -> named(record);
+                    case SealedCodec<?> sealed ->
+                            composite(
+                                    Schema.SEALED,
+                                    List.copyOf(sealed.alternatives().keySet()),
+                                    List.copyOf(sealed.alternatives().values()));
+                    default -> leaf(codec);
+                };
+        enclosing.removeFirst();
+        return schema;
+    }
+
+    private Schema named(NamedRecordCodec<?> record) {
+        Schema current = composite(Schema.NAMED, record.names(), codecs(record.frames()));
+        var parts = new ArrayList<>(current.parts());
+        record.formerNames()
+                .forEach(
+                        (former, name) ->
+                                parts.add(
+                                        name.isEmpty()
+                                                ? new Schema(former, Schema.REMOVED, List.of())
+                                                : Schema.of(Schema.NOW, Schema.of(name))
+                                                        .labeled(former)));
+        return new Schema("", Schema.NAMED, List.copyOf(parts));
+    }
+
+    private Schema composite(String kind, List<String> names, List<? extends Codec<?>> codecs) {
+        var parts = new ArrayList<Schema>();
+        for (int i = 0; i < codecs.size(); i++) {
+            parts.add(describe(codecs.get(i)).labeled(names.isEmpty() ? "" : names.get(i)));
+        }
+        return new Schema("", kind, List.copyOf(parts));
+    }
+
+    private static List<Codec<Object>> codecs(List<Frame> frames) {
+        return frames.stream().map(Frame::codec).toList();
+    }
+
+    private static Schema leaf(Codec<?> codec) {
+        for (Scalar scalar : SCALARS) {
+            if (scalar.codec == codec) {
+                return Schema.of(scalar.kind);
+            }
+        }
+        int fixed = codec instanceof KeyCodec<?> key ? key.fixedBytes() : 0;
+        return Schema.of(fixed == 0 ? Schema.CUSTOM : Schema.CUSTOM + fixed);
+    }
+
+    private static Boolean parseBoolean(String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw new IllegalArgumentException("must be true or false");
+        }
+        return text.equals("true");
+    }
+}

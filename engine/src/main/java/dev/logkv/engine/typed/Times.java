@@ -1,0 +1,103 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.KeyCodec;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The order-preserving codecs for dates, times and durations. On disk: never change one. */
+public final class Times {
+
+    /** Seconds and nanoseconds. */
+    private static final int POINT_BYTES = Long.BYTES + Integer.BYTES;
+
+    public static final KeyCodec<LocalDate> DATE =
+            fixed(
+                    "a date",
+                    Long.BYTES,
+                    (target, value) -> target.putLong(value.toEpochDay() ^ Long.MIN_VALUE),
+                    source -> LocalDate.ofEpochDay(signed(source)));
+
+    public static final KeyCodec<LocalTime> TIME =
+            fixed(
+                    "a time of day",
+                    Long.BYTES,
+                    (target, value) -> target.putLong(value.toNanoOfDay()),
+                    source -> LocalTime.ofNanoOfDay(source.getLong()));
+
+    public static final KeyCodec<LocalDateTime> DATE_TIME =
+            fixed(
+                    "a date and time",
+                    POINT_BYTES,
+                    (target, value) ->
+                            point(target, value.toEpochSecond(ZoneOffset.UTC), value.getNano()),
+                    source ->
+                            LocalDateTime.ofEpochSecond(
+                                    signed(source), nanos(source), ZoneOffset.UTC));
+
+    public static final KeyCodec<OffsetDateTime> OFFSET_DATE_TIME =
+            fixed(
+                    "a date and time with an offset",
+                    POINT_BYTES + Integer.BYTES,
+                    (target, value) ->
+                            point(target, value.toEpochSecond(), value.getNano())
+                                    .putInt(
+                                            value.getOffset().getTotalSeconds()
+                                                    ^ Integer.MIN_VALUE),
+                    Times::readOffsetDateTime);
+
+    @SuppressWarnings("JavaDurationGetSecondsToToSeconds") // the pair of getNano
+    public static final KeyCodec<Duration> DURATION =
+            fixed(
+                    "a duration",
+                    POINT_BYTES,
+                    (target, value) -> point(target, value.getSeconds(), value.getNano()),
+                    source -> Duration.ofSeconds(signed(source), nanos(source)));
+
+    private Times() {}
+
+    private static <T> KeyCodec<T> fixed(
+            String name, int bytes, BiConsumer<ByteBuffer, T> write, Function<ByteBuffer, T> read) {
+        return new FixedCodec<>(
+                name,
+                bytes,
+                write,
+                source -> {
+                    try {
+                        return read.apply(source);
+                    } catch (DateTimeException e) {
+                        IllegalArgumentException malformed =
+                                Malformed.bytes(name + " within its range", source);
+                        malformed.initCause(e);
+                        throw malformed;
+                    }
+                });
+    }
+
+    private static ByteBuffer point(ByteBuffer target, long seconds, int nanos) {
+        return target.putLong(seconds ^ Long.MIN_VALUE).putInt(nanos);
+    }
+
+    private static OffsetDateTime readOffsetDateTime(ByteBuffer source) {
+        long seconds = signed(source);
+        int nanos = nanos(source);
+        ZoneOffset offset = ZoneOffset.ofTotalSeconds(source.getInt() ^ Integer.MIN_VALUE);
+        return LocalDateTime.ofEpochSecond(seconds, nanos, offset).atOffset(offset);
+    }
+
+    private static long signed(ByteBuffer source) {
+        return source.getLong() ^ Long.MIN_VALUE;
+    }
+
+    private static int nanos(ByteBuffer source) {
+        return ChronoField.NANO_OF_SECOND.checkValidIntValue(source.getInt());
+    }
+}
