@@ -54,6 +54,26 @@ public interface ChangeFeed extends AutoCloseable {
     @Nullable Snapshot snapshot();
 
     /**
+     * Restricts this feed to some buckets, from its next batch on. It then omits all other changes,
+     * and the batches that have no change left. A consumer that writes to other buckets of the same
+     * store is therefore not woken by its own writes.
+     *
+     * <pre>{@code
+     * try (ChangeFeed feed = db.changes("totals", FeedStart.now()).only("trades")) { ... }
+     * }</pre>
+     *
+     * <p>The selection is not stored with a named feed. Its {@link #position} advances over what it
+     * omits. The omitted changes count toward the {@linkplain #keep retained log} until they are
+     * acknowledged, so acknowledge now and then even if {@link #next} returns null.
+     *
+     * @param buckets at least one name, empty for the default bucket; they need not exist yet
+     * @return this feed
+     */
+    default ChangeFeed only(String... buckets) {
+        throw new UnsupportedOperationException("only");
+    }
+
+    /**
      * Returns the next batch without waiting, or null if none is available yet.
      *
      * @throws FeedLost if the next batch is no longer in the log, or the store's files were

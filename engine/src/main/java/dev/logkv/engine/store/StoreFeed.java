@@ -1,5 +1,6 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Change;
 import dev.logkv.ChangeBatch;
 import dev.logkv.ChangeFeed;
 import dev.logkv.FeedLost;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -68,6 +70,9 @@ final class StoreFeed implements ChangeFeed {
     private List<String> pending = NO_BUCKETS;
 
     private List<String> created = List.of();
+
+    /** The names of the buckets whose changes are returned, or null for all. */
+    private @Nullable Set<String> selected;
 
     /** The resume point after the last batch returned. */
     private FeedPoint point;
@@ -131,6 +136,16 @@ final class StoreFeed implements ChangeFeed {
     }
 
     @Override
+    public synchronized ChangeFeed only(String... buckets) {
+        checkOpen();
+        if (buckets.length == 0) {
+            throw new IllegalArgumentException("a feed needs at least 1 bucket");
+        }
+        selected = Set.copyOf(List.of(buckets));
+        return this;
+    }
+
+    @Override
     public synchronized @Nullable ChangeBatch next() {
         return deliver(poll());
     }
@@ -151,8 +166,11 @@ final class StoreFeed implements ChangeFeed {
                 run("changes", this::readAhead);
             }
             FeedReader.Found found = ahead.peek();
-            if (found != null) {
-                note(found); // before the feed moves, since memory may run out
+            ChangeBatch batch = null;
+if (found != null) {
+// Before the feed moves, since memory may run out.
+batch = select(found.batch());
+note(found);
                 ahead.remove();
             }
             point = found == null ? reader.point() : found.end();
@@ -160,9 +178,9 @@ final class StoreFeed implements ChangeFeed {
             if (found == null) {
                 return null;
             }
-            if (found.batch() != null) {
+            if (batch != null) {
                 givenSequence = point.sequence();
-                return found.batch();
+                return batch;
             }
         }
     }
@@ -172,8 +190,19 @@ final class StoreFeed implements ChangeFeed {
             passed.add(found.end().log());
         }
         if (!found.created().isEmpty()) {
-            pending = Stream.concat(pending.stream(), found.created().stream()).toList();
+            pending = Stream.concat(pending.stream(), found.created().stream()).filter(name -> selected == null || selected.contains(name)).toList();
         }
+    }
+
+    /** Returns the part of a batch that concerns the selected buckets, or null if none does. */
+    private @Nullable ChangeBatch select(@Nullable ChangeBatch batch) {
+Set<String> buckets = selected;
+if (batch == null || buckets == null) { return batch; }
+        List<Change> changes =
+                batch.changes().stream().filter(each -> buckets.contains(each.bucket())).toList();
+        return changes.isEmpty()
+                ? null
+                : new ChangeBatch(batch.sequence(), batch.time(), changes, batch.isContinued());
     }
 
     private void readAhead() throws IOException {
@@ -194,8 +223,8 @@ final class StoreFeed implements ChangeFeed {
     }
 
     /**
-     * Moves the hold past bucket creations, which come without a batch to acknowledge. Otherwise an
-     * idle feed would be lost when their segment expires.
+     * Moves the hold past bucket creations and the changes of other buckets, which come without a
+     * batch to acknowledge. Otherwise an idle feed would be lost when their segment expires.
      */
     private void skipUnseen() throws IOException {
         if (hold != null && hold.isNamed() && pending.isEmpty()) {
