@@ -240,6 +240,51 @@ public interface LogKV extends Bucket, AutoCloseable {
      */
     Bucket bucket(String name);
 
+    /**
+     * Opens a typed bucket like {@link #bucket(String, KeyCodec, Codec, List)}, without indexes.
+     */
+    default <K, V> TypedBucket<K, V> bucket(String name, KeyCodec<K> keys, Codec<V> values) {
+        return bucket(name, keys, values, List.of());
+    }
+
+    /**
+     * Opens a bucket with codecs and secondary indexes, creating it if it does not exist. Call it
+     * once, and share the result.
+     *
+     * <p>The store records the codecs. Later ones must be able to read what those have written: a
+     * record may evolve as its codec allows, for example. The store cannot tell two custom codecs
+     * apart, and then only checks that the first record can be decoded.
+     *
+     * <p>Before this returns, it builds each index that is new, has a new version, or has missed a
+     * write, unless the index is {@linkplain Index#deferred deferred}. An index misses the writes
+     * of bytes, as by the command line or an older release, which this method always notices. While
+     * a bucket is open with an index, its {@link Bucket} handle refuses to write.
+     *
+     * <p>All typed handles of a bucket maintain the indexes that any of them has declared since the
+     * store was opened. <b>A stored index that none has declared is dropped at the first typed
+     * write,</b> with a warning. This is also the way to remove an index.
+     *
+     * <p>A {@linkplain #openReadOnly read-only} store neither records nor builds anything. If an
+     * index may have missed a write, a query first compares it with all records.
+     *
+     * @param name as for {@link #bucket(String)}, but neither empty nor {@code .types} or {@code
+     *     .indexes}, the two buckets in which the store keeps codecs and indexes
+     * @param keys the key codec, which determines the order of the records
+     * @param values the value codec
+     * @param indexes the indexes, with distinct names
+     * @throws IllegalArgumentException if the codecs cannot read the bucket; the message names them
+     *     and the recorded ones
+     * @throws DuplicateKey if two records have the same key in a unique index. To change them, open
+     *     the bucket with that index deferred
+     */
+    default <K, V> TypedBucket<K, V> bucket(
+            String name,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            List<? extends Index<? super V, ?>> indexes) {
+        throw new UnsupportedOperationException("typed bucket");
+    }
+
     /** Returns the bucket with the given name, or null if it does not exist. Never creates one. */
     default @Nullable Bucket findBucket(String name) {
         throw new UnsupportedOperationException("findBucket");
@@ -250,7 +295,7 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Deletes a bucket and all its entries, in a time that does not depend on its size. The default
-     * bucket cannot be dropped.
+     * bucket cannot be dropped. A typed bucket's indexes and recorded codecs are deleted with it.
      *
      * <p>Existing handles to the bucket then throw {@link IllegalStateException}. Earlier snapshots
      * still see its content. A bucket that is later created with the same name is a new, empty

@@ -26,7 +26,7 @@ final class LayerRule {
                     Set.of(API),
                     Set.of("fs", "codec", "task", "measure"),
                     Set.of("typed", "cache"),
-                    Set.of("entry"),
+                    Set.of("entry", "index"),
                     Set.of("log", "memtable", "table"),
                     Set.of("log.retention", "log.values"),
                     Set.of("log.recovery"),

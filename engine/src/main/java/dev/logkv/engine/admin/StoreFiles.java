@@ -7,6 +7,7 @@ import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.version.TokenFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -55,6 +56,9 @@ record StoreFiles(
         for (String name : directory.list()) {
             if (LoadedFiles.isFile(name)) {
                 continue; // retained for log readers; the store does not need it
+            }
+            if (name.equals(TokenFile.NAME)) {
+                continue; // it has no data, and a repaired store must not inherit it
             }
             if (Holds.isFile(name)) {
                 files.holds.add(name);

@@ -4,19 +4,28 @@ import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.Transaction;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.write.Mutation;
 import dev.logkv.engine.write.WritePath;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +60,9 @@ final class BatchBuilder implements Batch {
     private int lastId = -1;
     private boolean finished;
 
+    /** The writes to typed buckets, which depend on what is stored when the batch is written. */
+    private List<Consumer<Transaction>> deferred = List.of();
+
     /**
      * Creates an empty batch.
      *
@@ -65,6 +77,18 @@ final class BatchBuilder implements Batch {
 
     static BatchBuilder of(StoreParts parts) {
         return new BatchBuilder(parts.writePath(), parts.expiryClock(), null);
+    }
+
+    /**
+     * Casts a batch to its implementation.
+     *
+     * @throws IllegalArgumentException if it belongs to another store
+     */
+    static BatchBuilder of(Batch batch, WritePath store) {
+        if (batch instanceof BatchBuilder own && own.store == store) {
+            return own;
+        }
+        throw new IllegalArgumentException("the batch belongs to another store");
     }
 
     @Override
@@ -257,8 +281,52 @@ final class BatchBuilder implements Batch {
     @Override
     public int count() {
         synchronized (lock) {
-            return count;
+            return count + deferred.size();
         }
+    }
+
+    /** Adds an operation that needs a transaction. */
+    void defer(Consumer<Transaction> operation) {
+        synchronized (lock) {
+            checkNotFinished();
+            if (deferred.isEmpty()) {
+                deferred = new ArrayList<>();
+            }
+            deferred.add(operation);
+        }
+    }
+
+    /** Returns whether this finished batch must be written by {@link #replay}. */
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
+    }
+
+    /** Adds all operations of this finished batch to a transaction, and returns their number. */
+    int replay(Transaction transaction, Bucket defaultBucket) {
+        Map<Integer, Bucket> byId = new HashMap<>();
+        buckets.forEach(bucket -> byId.put(bucket.id(), bucket));
+        try (Arena arena = Arena.ofConfined()) { // Operation must see only native memory
+            MemorySegment bytes = arena.allocate(length);
+            MemorySegment.copy(encoded, 0, bytes, ValueLayout.JAVA_BYTE, 0, length);
+            Operation each = new Operation();
+            for (long at = 0; at < length; at = each.end()) {
+                Bucket bucket = byId.getOrDefault(each.at(bytes, at).bucket(), defaultBucket);
+                byte[] key = Bytes.copy(bytes, each.keyOffset(), each.keyBytes());
+                byte[] value = Bytes.copy(bytes, each.valueOffset(), each.valueBytes());
+                switch (each.kind()) {
+                    case OperationKind.PUT -> transaction.put(bucket, key, value);
+                    case OperationKind.DELETE -> transaction.delete(bucket, key);
+                    case OperationKind.DELETE_RANGE ->
+                            transaction.deleteRange(
+                                    bucket, Range.of(key, value.length == 0 ? null : value));
+                    default ->
+                            transaction.put(
+                                    bucket, key, value, Instant.ofEpochMilli(each.expiryMillis()));
+                }
+            }
+        }
+        deferred.forEach(operation -> operation.accept(transaction));
+        return transaction.count();
     }
 
     private void checkBuckets() {

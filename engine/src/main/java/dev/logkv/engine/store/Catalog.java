@@ -1,5 +1,6 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Batch;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ final class Catalog {
     private static final byte[] NEXT_ID_KEY = {};
 
     private final StoreParts parts;
+    private final StoreTypes types;
 
     /** Holds a bucket once its creation is committed. */
     private static final class Slot {
@@ -59,8 +62,9 @@ final class Catalog {
     /** Guarded by this. */
     private int nextId = CatalogLayout.FIRST_ID;
 
-    Catalog(StoreParts parts) {
+    Catalog(StoreParts parts, StoreTypes types) {
         this.parts = parts;
+        this.types = types;
     }
 
     /**
@@ -89,7 +93,7 @@ final class Catalog {
                     stored.computeIfAbsent(name, _ -> new Slot()).bucket =
                             known != null && known.id() == entry.id()
                                     ? known
-                                    : new StoreBucket(parts, name, entry.id());
+                                    : new StoreBucket(parts, name, entry.id(), types);
                 } else {
                     throw malformed(PrintableBytes.of(key) + " has the same id as another bucket");
                 }
@@ -164,7 +168,7 @@ final class Catalog {
                 NEXT_ID_KEY,
                 CatalogLayout.encodeId(id + 1),
                 Operation.NEVER);
-        StoreBucket created = new StoreBucket(parts, name, id);
+        StoreBucket created = new StoreBucket(parts, name, id, types);
         Slot slot = new Slot();
         byName.put(name, slot);
         // Advance first: if an error follows a successful commit, the id must not be reused.
@@ -180,7 +184,8 @@ final class Catalog {
         return created;
     }
 
-    synchronized boolean drop(String name) {
+    /** Drops a bucket, in one batch with further operations, and returns whether it existed. */
+    synchronized boolean drop(String name, Consumer<Batch> further) {
         StoreBucket bucket = find(name);
         if (bucket == null) {
             return false;
@@ -199,6 +204,7 @@ final class Catalog {
                 Mutation.NO_VALUE,
                 Mutation.NO_VALUE,
                 Operation.NEVER);
+        further.accept(batch);
         // Reject writers first: data written after the drop would be unreachable.
         bucket.dropping(true);
         try {

@@ -4,10 +4,13 @@ import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.ChangeFeed;
 import dev.logkv.Checkpoint;
+import dev.logkv.Codec;
 import dev.logkv.Durability;
 import dev.logkv.FeedInfo;
 import dev.logkv.FeedPosition;
 import dev.logkv.FeedStart;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
 import dev.logkv.Latencies;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -16,11 +19,13 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
+import dev.logkv.TypedBucket;
 import dev.logkv.engine.copy.Checkpointer;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.fs.MemoryFileSystem;
+import dev.logkv.engine.index.TypedBuckets;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
 import java.io.IOException;
@@ -41,6 +46,7 @@ final class Store extends StoreBucket implements LogKV {
 
     private final StoreParts parts;
     private final StoreCloser closer;
+    private final StoreTypes types;
     private final Catalog catalog;
     private final Transactions transactions;
     private final StoreFeeds feeds;
@@ -57,11 +63,11 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     private Store(StoreParts parts, @Nullable StoreReader reader) {
-        super(parts, "", CatalogLayout.DEFAULT_ID);
+        super(parts, "", CatalogLayout.DEFAULT_ID, null);
         this.parts = parts;
         this.reader = reader;
-
-        this.catalog = new Catalog(parts);
+        this.types = new StoreTypes(parts, this);
+        this.catalog = new Catalog(parts, types);
         this.transactions = new Transactions(parts);
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
@@ -72,6 +78,16 @@ final class Store extends StoreBucket implements LogKV {
     public Bucket bucket(String name) {
         checkOpen();
         return name.isEmpty() ? this : catalog.getOrCreate(name);
+    }
+
+    @Override
+    public <K, V> TypedBucket<K, V> bucket(
+            String name,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            List<? extends Index<? super V, ?>> indexes) {
+        checkOpen();
+        return types.buckets().open(name, keys, values, indexes);
     }
 
     @Override
@@ -90,7 +106,11 @@ final class Store extends StoreBucket implements LogKV {
     public boolean dropBucket(String name) {
         checkOpen();
         parts.transacting().check();
-        return catalog.drop(name);
+        StoreBucket bucket = catalog.find(name);
+        if (bucket != null && TypedBuckets.isInternal(name)) {
+            bucket.checkWritable();
+        }
+        return types.buckets().drop(name, further -> catalog.drop(name, further));
     }
 
     @Override
@@ -109,7 +129,9 @@ final class Store extends StoreBucket implements LogKV {
         } finally {
             mutation = batch.finish();
         }
-        if (mutation.operations() > 0) {
+        if (batch.hasDeferred()) {
+            transactions.run(transaction -> batch.replay(transaction, this), durability);
+        } else if (mutation.operations() > 0) {
             parts.groupCommit().write(mutation, durability);
         }
     }

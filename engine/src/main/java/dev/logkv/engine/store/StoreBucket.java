@@ -1,5 +1,7 @@
 package dev.logkv.engine.store;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
@@ -11,6 +13,7 @@ import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
+import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.load.Loads;
@@ -42,6 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 class StoreBucket implements Bucket {
 
+    /** What happens to a write, which would bypass the indexes of a typed bucket. */
+    private enum Access {
+        /** It is the first since the store was opened, and is reported beforehand. */
+        REPORTED,
+        FREE,
+        REFUSED
+    }
+
     private final WritePath writePath;
     private final GroupCommit groupCommit;
     private final ReadPath readPath;
@@ -65,7 +76,24 @@ class StoreBucket implements Bucket {
     /** Set as soon as a drop starts. */
     private volatile boolean dropping;
 
-    StoreBucket(StoreParts parts, String name, int id) {
+    /** Null for a handle whose writes are always free. */
+    private final @Nullable StoreTypes types;
+
+    /** Whether this is an {@link #unguarded} handle, which may be read in any transaction. */
+    private final boolean isInternal;
+
+    /** Guards the changes of the next two fields, and the start and end of a drop. */
+    private final Object guard = new Object();
+
+    /** Never returns to {@code REPORTED}, so a check under the write lock never reports. */
+    private volatile Access access;
+
+    private @Nullable StoreBucket unguarded;
+
+    StoreBucket(StoreParts parts, String name, int id, @Nullable StoreTypes types) {
+        this.types = types;
+        this.isInternal = types == null && id != CatalogLayout.DEFAULT_ID;
+        this.access = types == null ? Access.FREE : Access.REPORTED;
         this.writePath = parts.writePath();
         this.groupCommit = parts.groupCommit();
         this.readPath = parts.readPath();
@@ -110,16 +138,64 @@ class StoreBucket implements Bucket {
 
     /** Starts rejecting writes, or accepts them again after a failed drop. */
     void dropping(boolean dropping) {
-        this.dropping = dropping;
+        synchronized (guard) {
+            this.dropping = dropping;
+            if (unguarded != null) {
+                unguarded.dropping = dropping;
+            }
+        }
     }
 
     void dropped(long sequence) {
-        droppedAt = sequence;
+        synchronized (guard) {
+            droppedAt = sequence;
+            if (unguarded != null) {
+                unguarded.droppedAt = sequence;
+            }
+        }
+    }
+
+    /** See {@link dev.logkv.engine.index.Host#unguarded}. */
+    StoreBucket unguarded(StoreParts parts) {
+        synchronized (guard) {
+            if (unguarded == null) {
+                unguarded = new StoreBucket(parts, name, id, null);
+                unguarded.dropping = dropping;
+                unguarded.droppedAt = droppedAt;
+            }
+            return unguarded;
+        }
+    }
+
+    /** See {@link dev.logkv.engine.index.Host#refuseWrites}. */
+    void refuseWrites(boolean refuses) {
+        synchronized (guard) {
+            access = refuses ? Access.REFUSED : Access.FREE;
+        }
     }
 
     void checkWritable() {
         if (dropping) {
             throw droppedException();
+        }
+        if (access != Access.FREE) {
+            admit();
+        }
+    }
+
+    private void admit() {
+        if (access == Access.REPORTED) {
+            synchronized (guard) {
+                if (access == Access.REPORTED) {
+                    requireNonNull(types).beforeFirstWrite(name);
+                    access = Access.FREE;
+                }
+            }
+        }
+        if (access == Access.REFUSED) {
+            throw new IllegalStateException(
+                    "bucket '%s' belongs to an open TypedBucket, whose indexes this write would bypass: write through the TypedBucket"
+                            .formatted(name));
         }
     }
 
@@ -140,7 +216,7 @@ class StoreBucket implements Bucket {
 
     private void checkRead() {
         checkExists();
-        if (transacting.isUsed) {
+        if (transacting.isUsed && !isInternal) {
             transacting.checkRead(events);
         }
     }
@@ -212,6 +288,9 @@ class StoreBucket implements Bucket {
         } else {
             // The log and the conflict checks of the group must see the same key.
             groupCommit.commit(new Mutation.Single(kind, id, key.clone(), value, expiryMillis));
+        }
+        if (access == Access.REFUSED) { // unlike a batch, this was not checked under the write lock
+            requireNonNull(types).buckets().bypassed(name);
         }
     }
 

@@ -217,6 +217,14 @@ final class StoreTransaction implements Transaction {
         return new BucketMap<>(source(bucket, expiry), keys, values);
     }
 
+    /** Adds a key to the read set without reading it. The key is retained and must not change. */
+    void watch(Bucket bucket, byte[] key) {
+        synchronized (lock) {
+            checkOpen();
+            reads.add(new BucketKey(idOf(bucket), key));
+        }
+    }
+
     TransactionSource source(Bucket bucket, Expiry expiry) {
         checkOpen();
         return new TransactionSource(

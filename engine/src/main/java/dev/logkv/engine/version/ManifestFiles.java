@@ -24,7 +24,7 @@ public final class ManifestFiles {
     }
 
     static boolean isUnfinished(String name) {
-        return NumberedName.number(name, UNFINISHED).isPresent();
+        return NumberedName.number(name, UNFINISHED).isPresent() && !name.equals(TokenFile.NAME);
     }
 
     /** Returns the number in a manifest's name, or empty for any other file. */

@@ -1,0 +1,490 @@
+package dev.logkv.engine.index;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Load;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
+import dev.logkv.engine.index.Layout.Live;
+import dev.logkv.engine.index.Rows.IndexRow;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The indexes of one bucket, which all its typed handles in this process share. Thread-safe.
+ *
+ * <p>The invariant is that <em>a stored index whose row has the store's token has seen every write
+ * to the bucket</em> since its build began. Each kind of writer keeps it:
+ *
+ * <ul>
+ *   <li>A typed write maintains every index in the {@link Layout}, whichever handle has declared
+ *       it, and first drops the stored indexes that none has.
+ *   <li>A write of bytes is refused while the layout has an index. Otherwise it first revokes the
+ *       tokens of the bucket's indexes.
+ *   <li>An older release removes the store's token when it opens the store for writing. A restored
+ *       or repaired store never had one.
+ * </ul>
+ *
+ * <p>An index without the token is compared with the records before it is used again.
+ *
+ * <p>A new index must not miss a write that is under way. Its layout is therefore published first,
+ * and the bucket's row of codecs is rewritten afterwards. Every typed transaction watches that row
+ * before it takes the layout, so it has the new layout, commits before the build, or conflicts.
+ *
+ * <p>Locks are taken in the order {@link #building}, this object's monitor, {@link #direct}.
+ */
+final class BucketIndexes {
+
+    private final TypedBuckets store;
+    private final Host host;
+    private final Bucket records;
+    private final Bucket writable;
+    private final byte[] codecsKey;
+
+    /** Held while indexes are added, reset or built, and during a load. */
+    private final ReentrantLock building = new ReentrantLock();
+
+    /** Shared by the writes that need no transaction, because the layout is empty. */
+    private final StampedLock direct = new StampedLock();
+
+    /** The last snapshot in which an untrusted index was right: its sequence number by id. */
+    private final Map<Integer, Long> verifiedAt = new ConcurrentHashMap<>();
+
+    /** Changed only under the monitor. Empty in a read-only store. */
+    private volatile Layout layout = new Layout(List.of(), false);
+
+    private volatile boolean isDropped;
+
+    BucketIndexes(TypedBuckets store, Bucket records) {
+        this.store = store;
+        this.host = store.host();
+        this.records = records;
+        this.writable = host.unguarded(records);
+        this.codecsKey = rowKey("");
+        if (!host.isForReading()) {
+            layout = new Layout(List.of(), !rows().isEmpty());
+        }
+    }
+
+    Host host() {
+        return host;
+    }
+
+    /** Returns the handle for reading the records. */
+    Bucket records() {
+        return records;
+    }
+
+    /** Returns the handle for writing the records. */
+    Bucket writable() {
+        return writable;
+    }
+
+    Bucket types() {
+        return store.types();
+    }
+
+    /** Returns the handle for writing index entries. */
+    Bucket entries() {
+        return store.entries();
+    }
+
+    /** Returns the handle for reading index entries. */
+    Bucket storedEntries() {
+        return host.db().bucket(TypedBuckets.INDEXES);
+    }
+
+    byte[] rowKey(String index) {
+        return Rows.key(records.name(), index);
+    }
+
+    /** Makes a transaction conflict with any later change of the layout; call it before writing. */
+    void enlist(Transaction transaction) {
+        checkWritable();
+        host.watch(transaction, types(), codecsKey);
+    }
+
+    /** Returns the writer for one operation of an {@linkplain #enlist enlisted} transaction. */
+    Upkeep upkeep(Transaction transaction) {
+        Layout current = layout;
+        return new Upkeep(
+                this,
+                (current.hasUndeclared() ? dropUndeclared() : current).indexes(),
+                transaction);
+    }
+
+    /** Runs a write without a transaction and returns its result, or null if there are indexes. */
+    <R> @Nullable R writeDirectly(Supplier<R> write) {
+        if (!layout.isEmpty()) {
+            return null;
+        }
+        long stamp = direct.readLock();
+        try {
+            return layout.isEmpty() ? write.get() : null;
+        } finally {
+            direct.unlockRead(stamp);
+        }
+    }
+
+    private synchronized Layout dropUndeclared() {
+        if (layout.hasUndeclared()) {
+            Map<String, IndexRow> undeclared = rows();
+            layout.indexes().forEach(live -> undeclared.remove(live.name()));
+            write(
+                    batch ->
+                            undeclared.forEach(
+                                    (name, row) -> {
+                                        batch.delete(types(), rowKey(name));
+                                        batch.deleteRange(entries(), Range.prefix(row.prefix()));
+                                    }));
+            layout = new Layout(layout.indexes(), false);
+            host.warn(
+                    "the indexes %s of bucket '%s' were dropped, because it was opened without them and is now written to"
+                            .formatted(undeclared.keySet(), records.name()));
+        }
+        return layout;
+    }
+
+    /** Returns the index in the layout if it is built and matches a declaration, otherwise null. */
+    @Nullable Live ifBuilt(Declared declared) {
+        Live live = layout.find(declared.name());
+        return live != null && live.row().isBuilt() && declared.matches(live.row()) ? live : null;
+    }
+
+    /** Returns an index as a reader sees it, or null if that has no such index, or a part of it. */
+    @Nullable Live ifBuilt(Declared declared, Reads reads) {
+        Bucket types = host.db().findBucket(TypedBuckets.TYPES);
+        byte[] stored = types == null ? null : reads.get(types, rowKey(declared.name()));
+        IndexRow row = stored == null ? null : Rows.INDEXES.decode(stored);
+        return row != null && row.isBuilt() && declared.matches(row)
+                ? new Live(declared, row)
+                : null;
+    }
+
+    /**
+     * Returns an index for a query in a snapshot or a transaction.
+     *
+     * @throws IllegalStateException if it is not built, or is wrong
+     */
+    Live forQuery(Declared declared, Reads reads) {
+        Live live = ifBuilt(declared, reads);
+        if (live == null) {
+            throw new IllegalStateException(notBuilt(declared));
+        }
+        if (live.row().hasToken(host.token())) {
+            return live;
+        }
+        String problem = declared + " may have missed a write";
+        if (reads instanceof Reads.At(Snapshot snapshot)) {
+            long sequence = snapshot.sequence();
+            problem =
+                    verifiedAt.getOrDefault(live.row().id(), -1L) == sequence
+                            ? null
+                            : IndexCheck.problems(this, snapshot, List.of(live)).get(live.name());
+            if (problem == null) {
+                verifiedAt.put(live.row().id(), sequence);
+                return live;
+            }
+        }
+        throw new IllegalStateException(
+                problem + "; open the store for writing, and the bucket with this index");
+    }
+
+    String notBuilt(Declared declared) {
+        return isDropped
+                ? "bucket '" + records.name() + "' was dropped"
+                : declared
+                        + " is not built, or was replaced by another version: open the bucket with"
+                        + " it in a writable store, and call buildIndexes";
+    }
+
+    /** Adds the indexes of a new handle to the layout, and builds those that are not deferred. */
+    void declare(List<Declared> indexes) {
+        if (host.isForReading() || replaceFunctions(indexes)) {
+            return;
+        }
+        building.lock();
+        try {
+            adoptAndBuild(indexes);
+        } finally {
+            building.unlock();
+        }
+    }
+
+    private void adoptAndBuild(List<Declared> indexes) {
+        List<String> known = layout.indexes().stream().map(Live::name).toList();
+        try {
+            adopt(indexes);
+            build(
+                    indexes.stream()
+                            .filter(each -> !each.index().isDeferred())
+                            .map(Declared::name)
+                            .toList(),
+                    ProgressListener.NONE);
+        } catch (RuntimeException | Error e) {
+            recover(e, () -> withdrawUnbuilt(known));
+            throw e;
+        }
+    }
+
+    /**
+     * Takes over the functions and the codec of the newest handle, which can read most records.
+     *
+     * @return whether nothing else needs to be done for these indexes
+     */
+    private synchronized boolean replaceFunctions(List<Declared> indexes) {
+        boolean isDone = true;
+        for (Declared declared : indexes) {
+            Live live = layout.find(declared.name());
+            if (live != null && declared.matches(live.row())) {
+                layout =
+                        new Layout(
+                                layout.with(new Live(declared, live.row())),
+                                layout.hasUndeclared());
+                isDone &= live.row().isBuilt() || declared.index().isDeferred();
+            } else {
+                isDone = false;
+            }
+        }
+        return isDone;
+    }
+
+    /** Puts each index into the layout, with its stored content if that can be trusted. */
+    private synchronized void adopt(List<Declared> indexes) {
+        checkExists();
+        host.refuseWrites(records, true);
+        store.entries(); // creates the bucket
+        long token = host.ensureToken();
+        Map<String, IndexRow> rows = rows();
+        var fresh = new ArrayList<Declared>();
+        var untrusted = new ArrayList<Live>();
+        for (Declared declared : indexes) {
+            Live live = layout.find(declared.name());
+            IndexRow row = rows.get(declared.name());
+            if (live != null || row == null || !declared.matches(row)) {
+                if (live == null || !declared.matches(live.row())) {
+                    fresh.add(declared);
+                }
+            } else if (row.hasToken(token)) {
+                publish(layout.with(new Live(declared, row)));
+            } else if (row.isBuilt() && !declared.index().isDeferred()) {
+                untrusted.add(new Live(declared, row.withToken(token)));
+            } else {
+                fresh.add(declared);
+            }
+        }
+        if (!untrusted.isEmpty()) {
+            write(this::touch); // follows each write of bytes that was admitted before the refusal
+        }
+        Set<String> wrong;
+        try (Snapshot snapshot = host.db().snapshot()) { // writers wait in dropUndeclared
+            wrong = IndexCheck.problems(this, snapshot, untrusted).keySet();
+        }
+        for (Live live : untrusted) {
+            if (wrong.contains(live.name())) {
+                host.warn(live.declared() + " has missed a write, and is rebuilt");
+                fresh.add(live.declared());
+            } else {
+                write(batch -> put(batch, live.name(), live.row()));
+                publish(layout.with(live));
+            }
+        }
+        reset(fresh, token);
+    }
+
+    /** Keeps the indexes of a handle that failed to open from affecting the others. */
+    private synchronized void withdrawUnbuilt(List<String> known) {
+        publish(
+                layout.indexes().stream()
+                        .filter(live -> live.row().isBuilt() || known.contains(live.name()))
+                        .toList());
+        if (layout.indexes().isEmpty()) {
+            store.revoke(records.name());
+            host.refuseWrites(records, false);
+        }
+    }
+
+    /** Replaces indexes with empty ones, which writers maintain from now on. */
+    private synchronized void reset(List<Declared> indexes, long token) {
+        if (indexes.isEmpty()) {
+            return;
+        }
+        Map<String, IndexRow> old = rows();
+        old.keySet().retainAll(indexes.stream().map(Declared::name).toList());
+        // Writers abandon the old entries before those are deleted, and a crash may intervene.
+        write(batch -> old.forEach((name, row) -> put(batch, name, row.withToken(Host.NO_TOKEN))));
+        List<Live> fresh =
+                indexes.stream()
+                        .map(each -> new Live(each, each.newRow(store.newId(), token)))
+                        .toList();
+        fresh.forEach(live -> publish(layout.with(live)));
+        write(
+                batch -> {
+                    touch(batch);
+                    old.values()
+                            .forEach(
+                                    row ->
+                                            batch.deleteRange(
+                                                    entries(), Range.prefix(row.prefix())));
+                    for (Live live : fresh) {
+                        batch.deleteRange(entries(), Range.prefix(live.prefix()));
+                        put(batch, live.name(), live.row());
+                    }
+                });
+    }
+
+    /** Builds all indexes that are not built, after discarding the content of all if asked to. */
+    void build(boolean isAnew, ProgressListener progress) {
+        checkWritable();
+        building.lock();
+        try {
+            checkExists();
+            if (isAnew) {
+                resetAll(host.token());
+            }
+            build(layout.indexes().stream().map(Live::name).toList(), progress);
+        } finally {
+            building.unlock();
+        }
+    }
+
+    private void build(List<String> names, ProgressListener progress) {
+        long token = host.token();
+        Map<String, IndexRow> rows = rows();
+        var broken = new ArrayList<Declared>(); // by a load, or by a reset that has failed
+        for (Live live : unbuilt(names)) {
+            IndexRow row = rows.get(live.name());
+            if (row == null || row.id() != live.row().id() || !row.hasToken(token)) {
+                broken.add(live.declared());
+            }
+        }
+        reset(broken, token);
+        List<Live> unbuilt = unbuilt(names);
+        Map<String, IndexRow> positions = rows();
+        unbuilt.stream()
+                .map(live -> requireNonNull(positions.get(live.name())).next())
+                .map(next -> next == null ? new byte[0] : next)
+                .min(Arrays::compareUnsigned)
+                .ifPresent(start -> new IndexBuild(this, unbuilt).run(start, progress));
+    }
+
+    private List<Live> unbuilt(List<String> names) {
+        return layout.indexes().stream()
+                .filter(live -> !live.row().isBuilt() && names.contains(live.name()))
+                .toList();
+    }
+
+    /** Opens indexes to queries, once their last step is committed. */
+    synchronized void built(List<Live> indexes) {
+        checkExists();
+        for (Live done : indexes) {
+            Declared newest = requireNonNull(layout.find(done.name())).declared();
+            publish(layout.with(new Live(newest, done.row().withNext(null))));
+        }
+    }
+
+    /** Runs a bulk load, and builds all indexes anew. */
+    long load(Consumer<Load> source) {
+        checkWritable();
+        boolean[] isReset = {false};
+        building.lock();
+        try {
+            long count;
+            try {
+                count =
+                        writable.load(
+                                load -> {
+                                    source.accept(load);
+                                    dropUndeclared();
+                                    isReset[0] = true;
+                                    resetAll(Host.NO_TOKEN); // the records are about to bypass them
+                                });
+            } catch (RuntimeException e) {
+                if (isReset[0]) {
+                    recover(e, () -> build(false, ProgressListener.NONE));
+                }
+                throw e;
+            }
+            build(false, ProgressListener.NONE);
+            return count;
+        } finally {
+            building.unlock();
+        }
+    }
+
+    private static void recover(Throwable failure, Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void resetAll(long token) {
+        reset(layout.indexes().stream().map(Live::declared).toList(), token);
+    }
+
+    /** Notes that the bucket was dropped. The caller holds the monitor. */
+    void dropped() {
+        isDropped = true;
+        layout = new Layout(List.of(), false);
+    }
+
+    private void publish(List<Live> indexes) {
+        Set<String> undeclared = rows().keySet();
+        indexes.forEach(live -> undeclared.remove(live.name()));
+        long stamp = direct.writeLock();
+        layout = new Layout(indexes, !undeclared.isEmpty());
+        direct.unlockWrite(stamp);
+    }
+
+    /** Returns the stored indexes by name. */
+    private Map<String, IndexRow> rows() {
+        var rows = new LinkedHashMap<String, IndexRow>();
+        Rows.indexes(types(), records.name())
+                .forEach((names, row) -> rows.put((String) names.getLast(), row));
+        return rows;
+    }
+
+    /** Rewrites the row of codecs, which every typed transaction watches. */
+    private void touch(Batch batch) {
+        batch.put(types(), codecsKey, requireNonNull(types().get(codecsKey)));
+    }
+
+    private void put(Batch batch, String index, IndexRow row) {
+        batch.put(types(), rowKey(index), Rows.INDEXES.encode(row));
+    }
+
+    /** Writes rows. The caller holds the monitor, so that none outlives a drop of the bucket. */
+    void write(Consumer<Batch> operations) {
+        checkExists();
+        host.write(operations);
+    }
+
+    private void checkWritable() {
+        if (host.isForReading()) {
+            throw new LogKVException.ReadOnly();
+        }
+    }
+
+    private void checkExists() {
+        if (isDropped) {
+            throw new IllegalStateException("bucket '" + records.name() + "' was dropped");
+        }
+    }
+}

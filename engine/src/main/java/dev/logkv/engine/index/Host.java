@@ -1,0 +1,59 @@
+package dev.logkv.engine.index;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Transaction;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/** What typed buckets need from their store beyond its public API. Thread-safe. */
+public interface Host {
+
+    /** The token of an index that a write may have bypassed, and of a store without a token. */
+    long NO_TOKEN = 0;
+
+    LogKV db();
+
+    /** Returns the store's default durability. */
+    Durability durability();
+
+    /** Returns the time of the expiry clock. */
+    Instant now();
+
+    /** Returns whether the store was opened read-only. */
+    boolean isForReading();
+
+    /**
+     * Returns the store's token, or {@link #NO_TOKEN}. It is a random number that stays the same
+     * for as long as only releases that know of indexes write to this directory.
+     */
+    long token();
+
+    /** Returns the store's token, and first creates one if there is none. */
+    long ensureToken();
+
+    /**
+     * Makes a bucket refuse writes through its ordinary handle, or accept them again. A bucket that
+     * this was never called for reports its first write to {@link TypedBuckets#revoke}.
+     */
+    void refuseWrites(Bucket bucket, boolean refuses);
+
+    /** Returns a handle whose writes are neither refused nor reported. */
+    Bucket unguarded(Bucket bucket);
+
+    /** Writes a batch at once, even from the body of a transaction. */
+    void write(Consumer<Batch> operations);
+
+    /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */
+    void defer(Batch batch, Consumer<Transaction> operation);
+
+    /** Makes a transaction depend on a key as if it had read it, without the cost of a read. */
+    void watch(Transaction transaction, Bucket bucket, byte[] key);
+
+    /** Returns the monitor that excludes all other use of a transaction, including its commit. */
+    Object lockOf(Transaction transaction);
+
+    void warn(String message);
+}

@@ -1,0 +1,106 @@
+package dev.logkv.engine.index;
+
+import dev.logkv.Bucket;
+import dev.logkv.Cursor;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.index.Layout.Live;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares indexes with their records. It sums the 64-bit hashes of the entries that the records
+ * require and of those that are stored, so it needs only sequential scans and constant memory.
+ */
+final class IndexCheck {
+
+    /** The number of some entries and the sum of their hashes. */
+    private static final class Sum {
+        long entries;
+        long hashes;
+
+        void add(byte[] key, byte[] value, @Nullable Instant expiry) {
+            long seed = expiry == null ? -1 : expiry.toEpochMilli();
+            entries++;
+            hashes += KeyHash.of(KeyHash.of(seed, 0, key), 0, value);
+        }
+    }
+
+    private IndexCheck() {}
+
+    /** Returns a description of each index that is wrong in a snapshot, by its name. */
+    static Map<String, String> problems(BucketIndexes bucket, Snapshot snapshot, List<Live> all) {
+        var problems = new LinkedHashMap<String, String>();
+        if (all.isEmpty()) {
+            return problems;
+        }
+        Bucket entries = bucket.storedEntries();
+        var cursors = new ArrayList<Cursor>();
+        try (Cursor records = snapshot.scan(bucket.records(), Range.all())) {
+            for (Live live : all) {
+                cursors.add(snapshot.scan(entries, Range.prefix(live.prefix())));
+            }
+            // Each cursor has its own time, so ignore what any of them may see as expired.
+            Instant now = bucket.host().now();
+            List<Sum> required = required(records, all, now);
+            for (int i = 0; i < all.size(); i++) {
+                Sum stored = stored(cursors.get(i), now);
+                Sum wanted = required.get(i);
+                if (stored.entries != wanted.entries || stored.hashes != wanted.hashes) {
+                    problems.put(
+                            all.get(i).name(),
+                            String.format(
+                                    Locale.ROOT,
+                                    "%s does not match the records: its %,d entries are not the"
+                                            + " %,d that they require",
+                                    all.get(i).declared(),
+                                    stored.entries,
+                                    wanted.entries));
+                }
+            }
+        } finally {
+            cursors.forEach(Cursor::close);
+        }
+        return problems;
+    }
+
+    private static List<Sum> required(Cursor records, List<Live> all, Instant now) {
+        List<Sum> sums = all.stream().map(_ -> new Sum()).toList();
+        while (next(records, now)) {
+            byte[] key = records.key();
+            var value = new Upkeep.Value(records.value());
+            for (int i = 0; i < all.size(); i++) {
+                Declared declared = all.get(i).declared();
+                for (byte[] term : value.terms(declared)) {
+                    byte[] entryKey = declared.entryKey(all.get(i).prefix(), term, key);
+                    sums.get(i).add(entryKey, declared.entryValue(key), records.expiry());
+                }
+            }
+        }
+        return sums;
+    }
+
+    private static Sum stored(Cursor entries, Instant now) {
+        var sum = new Sum();
+        while (next(entries, now)) {
+            sum.add(entries.key(), entries.value(), entries.expiry());
+        }
+        return sum;
+    }
+
+    private static boolean next(Cursor cursor, Instant now) {
+        while (cursor.next()) {
+            Instant expiry = cursor.expiry();
+            if (expiry == null || expiry.isAfter(now)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

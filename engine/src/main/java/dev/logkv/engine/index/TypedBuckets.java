@@ -1,0 +1,241 @@
+package dev.logkv.engine.index;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.Codec;
+import dev.logkv.Entry;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
+import dev.logkv.ProgressListener;
+import dev.logkv.Range;
+import dev.logkv.TypedBucket;
+import dev.logkv.engine.index.Rows.CodecRow;
+import dev.logkv.engine.index.Rows.IndexRow;
+import dev.logkv.engine.typed.Schema;
+import dev.logkv.engine.typed.Schemas;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the typed buckets of a store, and checks and records their codecs. Thread-safe. */
+public final class TypedBuckets {
+
+    /** The bucket of the {@link Rows}. On disk: never rename. */
+    public static final String TYPES = ".types";
+
+    /** The bucket of all index entries. On disk: never rename. */
+    static final String INDEXES = ".indexes";
+
+    private final Host host;
+
+    /** Changed only under the monitor, which is taken before that of a value. */
+    private final Map<String, BucketIndexes> open = new ConcurrentHashMap<>();
+
+    /** The greatest id that an index has had since the store was opened. */
+    private final AtomicInteger lastId = new AtomicInteger();
+
+    // The handles for writing to the internal buckets, once a writable store needs them.
+    private volatile @Nullable Bucket types;
+    private volatile @Nullable Bucket entries;
+
+    public TypedBuckets(Host host) {
+        this.host = host;
+    }
+
+    /** See {@link dev.logkv.LogKV#bucket(String, KeyCodec, Codec, List)}. */
+    public <K, V> TypedBucket<K, V> open(
+            String name,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            List<? extends Index<? super V, ?>> indexes) {
+        if (name.isEmpty() || isInternal(name)) {
+            throw new IllegalArgumentException(
+                    "a typed bucket needs a name other than '', '%s' and '%s'"
+                            .formatted(TYPES, INDEXES));
+        }
+        List<Declared> declared =
+                indexes.stream().map(index -> new Declared(name, keys, values, index)).toList();
+        List<String> names = declared.stream().map(Declared::name).toList();
+        if (names.stream().distinct().count() < names.size()) {
+            throw new IllegalArgumentException("two indexes have the same name: " + names);
+        }
+        BucketIndexes bucket = find(name);
+        synchronized (bucket) {
+            checkCodecs(bucket, keys, values);
+        }
+        bucket.declare(declared);
+        return new BucketView<>(bucket, keys, values, declared);
+    }
+
+    /** Returns whether a bucket is one of the two that hold codecs and indexes. */
+    public static boolean isInternal(String name) {
+        return name.equals(TYPES) || name.equals(INDEXES);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a bucket that is created again has a new handle
+    private synchronized BucketIndexes find(String name) {
+        if (!host.isForReading()) {
+            if (types == null) {
+                Bucket rows = internal(TYPES);
+                Rows.indexes(rows)
+                        .values()
+                        .forEach(row -> lastId.accumulateAndGet(row.id(), Math::max));
+                types = rows;
+            }
+            if (host.db().findBucket(name) == null) { // an older release may have dropped it
+                host.write(batch -> forget(batch, name));
+            }
+        }
+        Bucket records = host.db().bucket(name);
+        return open.compute(
+                name,
+                (_, known) ->
+                        known != null && known.records() == records
+                                ? known
+                                : new BucketIndexes(this, records));
+    }
+
+    private Bucket internal(String name) {
+        Bucket bucket = host.db().bucket(name);
+        host.refuseWrites(bucket, true);
+        return host.unguarded(bucket);
+    }
+
+    private void checkCodecs(BucketIndexes bucket, KeyCodec<?> keys, Codec<?> values) {
+        String name = bucket.records().name();
+        Schema keySchema = Schemas.of(requireNonNull(keys));
+        Schema valueSchema = Schemas.of(requireNonNull(values));
+        var declared = new CodecRow(keySchema.toString(), valueSchema.toString());
+        CodecRow stored = Rows.codecsOf(host.db(), name);
+        if (stored != null
+                && !(keySchema.reads(Schema.parse(stored.keys()))
+                        && valueSchema.reads(Schema.parse(stored.values())))) {
+            throw new IllegalArgumentException(
+                    "bucket '%s' has %s, but was opened with %s; use compatible codecs, or copy the records to a new bucket"
+                            .formatted(name, stored, declared));
+        }
+        boolean isNew = !declared.equals(stored);
+        Entry first =
+                isNew || keySchema.hasCustomPart() || valueSchema.hasCustomPart()
+                        ? bucket.records().first()
+                        : null;
+        if (first != null) {
+            try {
+                keys.decode(first.key());
+                values.decode(first.value());
+            } catch (RuntimeException e) {
+                throw new IllegalArgumentException(
+                        "bucket '%s' has %s, but was opened with %s, which cannot read its first record: %s"
+                                .formatted(
+                                        name,
+                                        stored == null ? "no recorded codecs" : stored,
+                                        declared,
+                                        e.getMessage()),
+                        e);
+            }
+        }
+        if (isNew && !host.isForReading()) {
+            bucket.write(
+                    batch -> batch.put(types(), bucket.rowKey(""), Rows.CODECS.encode(declared)));
+        }
+    }
+
+    /**
+     * Revokes the tokens of a bucket's indexes, before a write bypasses them. For an internal
+     * bucket, it revokes those of all indexes.
+     */
+    public void revoke(String name) {
+        Bucket stored = host.db().findBucket(TYPES);
+        long token = stored == null ? Host.NO_TOKEN : host.token();
+        if (stored == null || token == Host.NO_TOKEN) {
+            return;
+        }
+        Bucket rows = host.unguarded(stored);
+        Map<List<Object>, IndexRow> trusted =
+                isInternal(name) ? Rows.indexes(rows) : Rows.indexes(rows, name);
+        trusted.values().removeIf(row -> !row.hasToken(token));
+        host.write(
+                batch -> {
+                    batch.useDeletionReserve(); // the write may be a deletion on a full disk
+                    trusted.forEach(
+                            (names, row) ->
+                                    batch.put(
+                                            rows,
+                                            Rows.KEYS.encode(names),
+                                            Rows.INDEXES.encode(row.withToken(Host.NO_TOKEN))));
+                });
+    }
+
+    /** Rebuilds a bucket's indexes, after a write of bytes has raced with their declaration. */
+    public void bypassed(String name) {
+        BucketIndexes bucket = open.get(name);
+        if (bucket != null) {
+            revoke(name);
+            bucket.build(true, ProgressListener.NONE);
+        }
+    }
+
+    /**
+     * Drops a bucket with its codecs and indexes.
+     *
+     * @param drop drops it in one batch with the operations that it receives, if it exists
+     */
+    public synchronized boolean drop(String name, Predicate<Consumer<Batch>> drop) {
+        Consumer<Batch> forget = batch -> forget(batch, name);
+        BucketIndexes bucket = open.get(name);
+        if (bucket == null) {
+            return drop.test(forget);
+        }
+        synchronized (bucket) {
+            boolean existed = drop.test(forget);
+            bucket.dropped();
+            open.remove(name);
+            return existed;
+        }
+    }
+
+    private void forget(Batch batch, String name) {
+        Bucket stored = host.db().findBucket(TYPES);
+        if (stored == null || isInternal(name)) {
+            return;
+        }
+        Bucket rows = host.unguarded(stored);
+        Range own = Range.prefix(Rows.KEYS.prefix(name));
+        if (rows.first(own) != null) {
+            batch.deleteRange(rows, own);
+        }
+        Bucket storedEntries = host.db().findBucket(INDEXES);
+        if (storedEntries != null) {
+            for (IndexRow row : Rows.indexes(rows, name).values()) {
+                batch.deleteRange(host.unguarded(storedEntries), Range.prefix(row.prefix()));
+            }
+        }
+    }
+
+    Host host() {
+        return host;
+    }
+
+    Bucket types() {
+        return requireNonNull(types);
+    }
+
+    Bucket entries() {
+        Bucket known = entries;
+        if (known == null) {
+            known = internal(INDEXES);
+            entries = known;
+        }
+        return known;
+    }
+
+    int newId() {
+        return lastId.incrementAndGet();
+    }
+}

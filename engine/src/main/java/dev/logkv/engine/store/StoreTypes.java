@@ -1,0 +1,147 @@
+package dev.logkv.engine.store;
+
+import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.CacheOnly;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Transaction;
+import dev.logkv.engine.index.Host;
+import dev.logkv.engine.index.TypedBuckets;
+import dev.logkv.engine.version.TokenFile;
+import dev.logkv.engine.write.Faults;
+import dev.logkv.engine.write.Mutation;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/** Connects the typed buckets to their store. Thread-safe. */
+final class StoreTypes implements Host {
+
+    /** A token, and the sequence number that was visible before it was read. */
+    private record Token(long value, long sequence) {}
+
+    private final StoreParts parts;
+    private final LogKV db;
+    private final TypedBuckets buckets;
+
+    private volatile Token token = new Token(NO_TOKEN, -1);
+
+    StoreTypes(StoreParts parts, LogKV db) {
+        this.parts = parts;
+        this.db = db;
+        this.buckets = new TypedBuckets(this);
+    }
+
+    TypedBuckets buckets() {
+        return buckets;
+    }
+
+    /** Called before the first write through a bucket's ordinary handle. */
+    void beforeFirstWrite(String bucket) {
+        if (!isForReading() && db.findBucket(TypedBuckets.TYPES) != null) {
+            CacheOnly.suspend(() -> buckets.revoke(bucket));
+        }
+    }
+
+    @Override
+    public LogKV db() {
+        return db;
+    }
+
+    @Override
+    public Durability durability() {
+        return parts.options().durability();
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.ofEpochMilli(parts.expiryClock().millis());
+    }
+
+    @Override
+    public boolean isForReading() {
+        return parts.health().isForReading();
+    }
+
+    /** {@inheritDoc} A read-only store reads it again after each refresh that has found a write. */
+    @Override
+    public long token() {
+        long visible = isForReading() ? parts.state().visibleSequence() : 0;
+        Token known = token;
+        return known.sequence == visible ? known.value : readToken(visible);
+    }
+
+    private synchronized long readToken(long visible) {
+        token = new Token(call(() -> TokenFile.read(parts.directory())), visible);
+        return token.value;
+    }
+
+    @Override
+    public synchronized long ensureToken() {
+        if (token() == NO_TOKEN) {
+            parts.health().checkWritable();
+            // The sequence number keeps tokens apart even if the random source is a fixed one.
+            long random = parts.environment().random().nextLong() + parts.state().visibleSequence();
+            long value = random == NO_TOKEN ? 1 : random;
+            token = new Token(call(() -> TokenFile.write(parts.directory(), value)), 0);
+        }
+        return token.value;
+    }
+
+    private long call(Callable<Long> action) {
+        try {
+            return parts.environment().scheduler().call("token", action);
+        } catch (IOException e) {
+            throw new LogKVException.Io("cannot access the token of the indexes: " + e, e);
+        } catch (Exception e) {
+            throw parts.health().explain(Faults.rethrow(e));
+        }
+    }
+
+    @Override
+    public void refuseWrites(Bucket bucket, boolean refuses) {
+        StoreBucket.of(bucket, parts.writePath()).refuseWrites(refuses);
+    }
+
+    @Override
+    public Bucket unguarded(Bucket bucket) {
+        return StoreBucket.of(bucket, parts.writePath()).unguarded(parts);
+    }
+
+    @Override
+    public void write(Consumer<Batch> operations) {
+        BatchBuilder batch = BatchBuilder.of(parts);
+        operations.accept(batch);
+        Mutation mutation = batch.finish();
+        if (mutation.operations() > 0) {
+            parts.groupCommit().write(mutation, durability());
+        }
+    }
+
+    @Override
+    public void defer(Batch batch, Consumer<Transaction> operation) {
+        BatchBuilder.of(batch, parts.writePath()).defer(operation);
+    }
+
+    @Override
+    public void watch(Transaction transaction, Bucket bucket, byte[] key) {
+        if (transaction instanceof StoreTransaction own) {
+            own.watch(bucket, key);
+        } else {
+            transaction.get(bucket, key);
+        }
+    }
+
+    @Override
+    public Object lockOf(Transaction transaction) {
+        return transaction instanceof StoreTransaction own ? own.lock : transaction;
+    }
+
+    @Override
+    public void warn(String message) {
+        parts.events().warn("%s", message);
+    }
+}

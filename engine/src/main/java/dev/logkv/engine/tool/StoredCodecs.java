@@ -1,0 +1,62 @@
+package dev.logkv.engine.tool;
+
+import dev.logkv.LogKV;
+import dev.logkv.engine.index.Rows;
+import dev.logkv.engine.typed.Schema;
+import dev.logkv.engine.typed.SchemaCodec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the entries of a typed bucket by its recorded codecs, without the program's classes. A
+ * record becomes a map by component name, and what a custom codec wrote stays bytes. Malformed
+ * input causes an {@link IllegalArgumentException}. Thread-safe.
+ */
+public final class StoredCodecs {
+
+    private final Schema keys;
+    private final Schema values;
+
+    private StoredCodecs(Rows.CodecRow row) {
+        this.keys = Schema.parse(row.keys());
+        this.values = Schema.parse(row.values());
+    }
+
+    /** Returns the codecs of a bucket, or null if it was never opened as a typed bucket. */
+    public static @Nullable StoredCodecs of(LogKV db, String bucket) {
+        Rows.CodecRow row = Rows.codecsOf(db, bucket);
+        return row == null ? null : new StoredCodecs(row);
+    }
+
+    public Object decodeKey(byte[] key) {
+        return SchemaCodec.decode(keys, key);
+    }
+
+    public Object decodeValue(byte[] value) {
+        return SchemaCodec.decode(values, value);
+    }
+
+    /**
+     * Encodes a key from the text of its scalars, in order.
+     *
+     * @param isPrefix whether the leading components of a composite key suffice
+     */
+    public byte[] encodeKey(List<String> texts, boolean isPrefix) {
+        return SchemaCodec.encodeKey(keys, texts, isPrefix);
+    }
+
+    /** Returns whether the keys have components. */
+    public boolean isComposite() {
+        return keys.isCompositeKey();
+    }
+
+    /** Returns the names of the keys' components and of theirs, in order. */
+    public List<String> keyNames() {
+        return keys.labels().toList();
+    }
+
+    /** Returns the description of the keys, for messages. */
+    public String keySchema() {
+        return keys.toString();
+    }
+}

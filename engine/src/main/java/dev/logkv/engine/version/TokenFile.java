@@ -1,0 +1,43 @@
+package dev.logkv.engine.version;
+
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.StoreFile;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+
+/**
+ * The file with the token of a store's indexes. It is named like an unfinished manifest, which
+ * every release without indexes deletes when it opens the store for writing. As long as the file
+ * exists, no such release has written. Format: docs/format/typed-buckets.md. Engine threads only.
+ */
+public final class TokenFile {
+
+    /** No manifest has this number. On disk: never rename. */
+    public static final String NAME = "000000000000.manifest.tmp";
+
+    private TokenFile() {}
+
+    /** Returns the token, or 0 if the file is missing or incomplete. */
+    public static long read(Directory directory) throws IOException {
+        byte[] bytes = new byte[Long.BYTES];
+        try (StoreFile file = directory.openIfPresent(NAME)) {
+            boolean isComplete =
+                    file != null && file.read(0, MemorySegment.ofArray(bytes)) == bytes.length;
+            return isComplete ? ByteBuffer.wrap(bytes).getLong() : 0;
+        }
+    }
+
+    /** Replaces the token durably, and returns it. */
+    public static long write(Directory directory, long token) throws IOException {
+        directory.deleteIfPresent(NAME);
+        try (StoreFile file = directory.create(NAME)) {
+            file.write(
+                    0,
+                    MemorySegment.ofArray(ByteBuffer.allocate(Long.BYTES).putLong(token).array()));
+            file.fsync();
+        }
+        directory.sync();
+        return token;
+    }
+}

@@ -1,0 +1,518 @@
+package dev.logkv.tests.typed;
+
+import static dev.logkv.tests.typed.Users.ALL;
+import static dev.logkv.tests.typed.Users.BY_EMAIL;
+import static dev.logkv.tests.typed.Users.BY_TAG;
+import static dev.logkv.tests.typed.Users.KEYS;
+import static dev.logkv.tests.typed.Users.VALUES;
+import static dev.logkv.tests.typed.Users.user;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.Backup;
+import dev.logkv.Bucket;
+import dev.logkv.DuplicateKey;
+import dev.logkv.Durability;
+import dev.logkv.Expiry;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.Range;
+import dev.logkv.Transaction;
+import dev.logkv.TypedBucket;
+import dev.logkv.TypedEntry;
+import dev.logkv.tests.support.LoggedMessages;
+import dev.logkv.tests.typed.Users.User;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that an index is never wrong in silence, whatever has written to its bucket. */
+@Tag("slow")
+class IndexTrustTest {
+
+    private static final byte[] KEY = KEYS.encode(1);
+    private static final byte[] OTHER = VALUES.encode(user("other"));
+
+    /** Enough for three steps of a build. */
+    private static final int MANY = 1200;
+
+    /** The ways to write bytes. Each changes the record with the key 1, or its entries. */
+    enum Bypass {
+        PUT((_, raw) -> raw.put(KEY, OTHER)),
+        SYNCED_PUT((_, raw) -> raw.put(KEY, OTHER, Durability.SYNC)),
+        EXPIRY((_, raw) -> raw.put(KEY, VALUES.encode(user("u1")), Duration.ofDays(1))),
+        DELETE((_, raw) -> raw.delete(KEY)),
+        DELETE_RANGE((_, raw) -> raw.deleteRange(Range.all())),
+        UPDATE((_, raw) -> raw.compareAndSet(KEY, raw.get(KEY), OTHER)),
+        COMPUTE((_, raw) -> raw.compute(KEY, _ -> OTHER)),
+        TAKE((_, raw) -> raw.takeFirst(Range.from(KEY))),
+        MAP((_, raw) -> raw.asMap(KEYS, VALUES).clear()),
+        BATCH((db, raw) -> db.write(batch -> batch.put(raw, KEY, OTHER))),
+        TRANSACTION((db, raw) -> db.transact(tx -> tx.delete(raw, KEY))),
+        LOAD((_, raw) -> raw.load(load -> load.put(KEY, OTHER))),
+        CLEAR_ENTRIES((db, _) -> db.bucket(".indexes").deleteRange(Range.all())),
+        DROP_ENTRIES((db, _) -> db.dropBucket(".indexes"));
+
+        @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+        private final BiConsumer<LogKV, Bucket> write;
+
+        Bypass(BiConsumer<LogKV, Bucket> write) {
+            this.write = write;
+        }
+    }
+
+    @TempDir private Path root;
+
+    private final AtomicInteger calls = new AtomicInteger();
+
+    /** Like {@code BY_EMAIL}, but counts the calls of its function. */
+    private final Index<User, String> counted =
+            Index.of(
+                            "email",
+                            KeyCodec.ofString(),
+                            (User user) -> {
+                                calls.incrementAndGet();
+                                return user.email();
+                            })
+                    .unique();
+
+    private Path store;
+    private LogKV db;
+    private TypedBucket<Integer, User> users;
+
+    @BeforeEach
+    void open() {
+        store = root.resolve("store");
+        db = LogKV.open(store, Users.small().build());
+        users = Users.open(db, ALL);
+        Users.numbered(3).forEach(entry -> users.put(entry.key(), entry.value()));
+    }
+
+    @AfterEach
+    void close() {
+        db.close();
+    }
+
+    private void reopen() {
+        db.close();
+        db = LogKV.open(store, Users.small().build());
+    }
+
+    private void openUsers() {
+        users = Users.open(db, ALL);
+        assertThat(users.verifyIndexes()).isEmpty();
+        assertThat(users.query(BY_EMAIL).stream())
+                .containsExactlyInAnyOrderElementsOf(users.query().stream().toList());
+    }
+
+    /**
+     * Returns the warnings of an action. It closes the store, which waits until they are logged.
+     */
+    private List<String> warningsOf(Runnable action) {
+        return LoggedMessages.containing(
+                "of bucket 'users'",
+                () -> {
+                    action.run();
+                    db.close();
+                });
+    }
+
+    /** Opens the store as a release without indexes does, which deletes unfinished manifests. */
+    private void reopenAsAnOlderRelease() throws IOException {
+        db.close();
+        Files.delete(store.resolve("000000000000.manifest.tmp"));
+        reopen();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void writeOfBytes_isRefusedWhileTheBucketIsOpen_andNoticedOtherwise(Bypass bypass) {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> bypass.write.accept(db, db.bucket("users")))
+                .withMessageContaining("TypedBucket");
+        assertThat(users.verifyIndexes()).isEmpty();
+
+        reopen();
+        bypass.write.accept(db, db.bucket("users"));
+        reopen();
+
+        assertThat(warningsOf(this::openUsers)).isNotEmpty();
+    }
+
+    @Test
+    void writeOfBytes_begunBeforeTheBucketWasOpened_cannotCommit() {
+        reopen();
+        try (Transaction tx = db.begin()) {
+            tx.put(db.bucket("users"), KEY, OTHER);
+            openUsers();
+
+            assertThatIllegalStateException().isThrownBy(tx::commit);
+        }
+        assertThat(users.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void writeOfBytes_racingWithTheFirstIndex_isIndexedOrRefused() {
+        try (var thread = Executors.newSingleThreadExecutor()) {
+            for (int round = 0; round < 20; round++) {
+                Bucket raw = db.bucket("race" + round);
+                Durability durability = round % 2 == 0 ? Durability.SYNC : Durability.BUFFERED;
+                var started = new CompletableFuture<Boolean>();
+                Runnable writes =
+                        () -> {
+                            for (int i = 0; ; i++) {
+                                raw.put(
+                                        KEYS.encode(i % 50),
+                                        VALUES.encode(user("u" + i)),
+                                        durability);
+                                started.complete(true);
+                            }
+                        };
+                var writer = CompletableFuture.runAsync(writes, thread);
+                started.join();
+
+                var raced = db.bucket(raw.name(), KEYS, VALUES, List.of(BY_EMAIL));
+
+                assertThatThrownBy(writer::join).hasCauseInstanceOf(IllegalStateException.class);
+                assertThat(raced.verifyIndexes()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void reopen_afterWritesToOtherBuckets_readsNoRecord() {
+        reopen();
+        db.bucket("other").put(KEY, OTHER);
+        db.compact();
+        reopen();
+
+        Users.open(db, List.of(counted));
+
+        assertThat(calls).hasValue(0);
+        db.close();
+        assertThat(LogKV.verify(store).notes()).isEmpty();
+    }
+
+    @Test
+    void olderRelease_thatWrote_causesARebuild() throws IOException {
+        reopenAsAnOlderRelease();
+        db.bucket("users").put(KEY, OTHER);
+        reopen();
+        db.bucket("another", KEYS, VALUES, ALL); // gives the store a new token
+        reopen();
+
+        assertThat(warningsOf(this::openUsers)).singleElement().asString().contains("'email'");
+    }
+
+    @Test
+    void olderRelease_thatOnlyOpened_causesOneCheck() throws IOException {
+        reopenAsAnOlderRelease();
+        assertThat(warningsOf(this::openUsers)).isEmpty();
+        reopen();
+
+        Users.open(db, List.of(counted));
+
+        assertThat(calls).hasValue(0);
+    }
+
+    @Test
+    void restoreCheckpointAndRepair_areCheckedOnce_andKeepTheirIndexes() {
+        db.sync();
+        Backup backups = Backup.in(root.resolve("backups"));
+        backups.create(store);
+        backups.restore(root.resolve("restored"));
+        db.checkpoint(root.resolve("checkpoint"));
+        db.close();
+        LogKV.repair(store, root.resolve("repaired"));
+
+        for (String copy : List.of("restored", "checkpoint", "repaired")) {
+            store = root.resolve(copy);
+            try (LogKV reader = LogKV.openReadOnly(store)) {
+                assertThat(Users.open(reader, ALL).get(BY_EMAIL, "u1")).isEqualTo(user("u1"));
+            }
+            reopen();
+            calls.set(0);
+            Users.open(db, List.of(counted));
+            assertThat(calls).as(copy).hasValue(3);
+            assertThat(warningsOf(this::openUsers)).isEmpty();
+        }
+    }
+
+    @Test
+    void reader_followsTheWriter_andRefusesAnIndexThatWasBypassed() throws IOException {
+        try (LogKV reader = LogKV.openReadOnly(store)) {
+            var read = Users.open(reader, ALL);
+            users.put(5, user("new"));
+            reader.refresh();
+            assertThat(read.get(BY_EMAIL, "new")).isNotNull();
+            assertThatThrownBy(() -> read.delete(5)).isInstanceOf(LogKVException.ReadOnly.class);
+
+            for (boolean isOlder : List.of(false, true)) {
+                if (isOlder) {
+                    reopenAsAnOlderRelease();
+                } else {
+                    reopen();
+                }
+                db.bucket("users").put(KEY, VALUES.encode(user("by " + isOlder)));
+                reader.refresh();
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> read.get(BY_EMAIL, "by " + isOlder))
+                        .withMessageContaining("does not match");
+
+                openUsers();
+                reader.refresh();
+                assertThat(read.get(BY_EMAIL, "by " + isOlder)).isNotNull();
+            }
+        }
+    }
+
+    @Test
+    void secondHandle_withFewerIndexes_maintainsAll() {
+        var plain = Users.open(db, List.of());
+
+        plain.put(1, user("new", "tag"));
+        plain.query().from(2).delete();
+
+        assertThatThrownBy(() -> plain.put(7, user("new"))).isInstanceOf(DuplicateKey.class);
+        assertThat(users.query(BY_TAG).keys()).containsExactly(1);
+        assertThat(users.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void laterRun_withFewerIndexes_dropsTheOthersAtItsFirstWrite() {
+        reopen();
+        var fewer = Users.open(db, List.of(BY_TAG));
+        assertThat(fewer.get(1)).isNotNull();
+        assertThat(db.bucket(".indexes").first()).isNotNull();
+
+        List<String> warnings = warningsOf(() -> fewer.put(1, user("new")));
+
+        assertThat(warnings).singleElement().asString().contains("[email, place]");
+        reopen();
+        assertThat(db.bucket(".indexes").first()).isNull();
+        openUsers();
+    }
+
+    @Test
+    void dropBucket_removesCodecsAndIndexes() {
+        db.dropBucket("users");
+
+        assertThat(db.bucket(".types").first()).isNull();
+        assertThat(db.bucket(".indexes").first()).isNull();
+        assertThatIllegalStateException().isThrownBy(() -> users.put(1, user("a")));
+        assertThatIllegalStateException().isThrownBy(() -> users.get(BY_EMAIL, "u1"));
+        assertThat(db.bucket("users", KeyCodec.ofString(), VALUES, ALL).query(BY_EMAIL).count())
+                .isZero();
+    }
+
+    @Test
+    void newVersion_rebuilds_andTheOldHandleRefusesToQuery() {
+        Index<User, String> next =
+                Index.of("email", KeyCodec.ofString(), (User user) -> "x" + user.email())
+                        .unique()
+                        .version(2);
+
+        var newer = Users.open(db, List.of(next));
+        users.put(5, user("u5"));
+
+        assertThat(newer.query(next).from("xu2").keys()).containsExactly(2, 5);
+        assertThatIllegalStateException().isThrownBy(() -> users.get(BY_EMAIL, "u1"));
+    }
+
+    @Test
+    void changedFunction_withoutANewVersion_isFoundByQueriesAndTheCheck() {
+        users.put(1, user("u1"), Expiry.after(Duration.ofDays(1)));
+        reopen();
+        Index<User, String> changed =
+                Index.of("email", KeyCodec.ofString(), (User user) -> "x" + user.email()).unique();
+        var wrong = Users.open(db, List.of(changed));
+
+        for (String email : List.of("u0", "u1")) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> wrong.get(changed, email))
+                    .withMessageContaining("raise its version");
+        }
+        assertThat(wrong.verifyIndexes()).hasSize(1);
+        wrong.rebuildIndexes(ProgressListener.NONE);
+        assertThat(wrong.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void transaction_thatWroteBeforeAnIndexWasAdded_conflicts() {
+        var plain = db.bucket("plain", KEYS, VALUES);
+        try (Transaction tx = db.begin()) {
+            plain.in(tx).put(1, user("ada"));
+            db.bucket("plain", KEYS, VALUES, ALL);
+
+            assertThatThrownBy(tx::commit).isInstanceOf(LogKVException.Conflict.class);
+        }
+    }
+
+    @Test
+    void build_interrupted_refusesQueriesAndResumes() {
+        db.bucket("many", KEYS, VALUES).load(Users.numbered(MANY));
+        var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
+        assertThatThrownBy(() -> many.buildIndexes((done, _) -> cancelIf(done > MANY / 2)))
+                .isInstanceOf(CancellationException.class);
+        many.put(0, user("behind"));
+        many.put(MANY - 1, user("ahead"));
+        assertThat(many.isBuilt(BY_EMAIL)).isFalse();
+        assertThatIllegalStateException().isThrownBy(() -> many.query(BY_EMAIL).count());
+        reopen();
+        var resumed = db.bucket("many", KEYS, VALUES, List.of(counted.deferred()));
+        var reports = new ArrayList<List<Long>>();
+
+        resumed.buildIndexes((done, total) -> reports.add(List.of(done, total)));
+
+        assertThat(calls.get()).isLessThan(MANY / 2);
+        assertThat(reports.getFirst().getFirst()).isGreaterThan(MANY / 2);
+        assertThat(reports.getLast()).containsExactly((long) MANY, (long) MANY);
+        assertThat(resumed.verifyIndexes()).isEmpty();
+    }
+
+    private static void cancelIf(boolean condition) {
+        if (condition) {
+            throw new CancellationException();
+        }
+    }
+
+    @Test
+    void build_thatMeetsADuplicateWrittenMeanwhile_failsUntilItIsResolved() {
+        db.bucket("many", KEYS, VALUES).load(Users.numbered(MANY));
+        var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
+        String last = "u" + (MANY - 1);
+        ProgressListener writer =
+                (done, _) -> {
+                    if (done > 0) {
+                        assertThatThrownBy(() -> many.put(-1, user("u0")))
+                                .isInstanceOf(DuplicateKey.class);
+                        many.put(-1, user(last)); // the build has not reached its owner
+                    }
+                };
+
+        assertThatThrownBy(() -> many.buildIndexes(writer))
+                .isInstanceOf(DuplicateKey.class)
+                .hasMessageContaining(last);
+        assertThat(many.isBuilt(BY_EMAIL)).isFalse();
+
+        many.delete(MANY - 1); // must leave the entry of the other record
+        many.buildIndexes(ProgressListener.NONE);
+        assertThat(many.query(BY_EMAIL).equalTo(last).keys()).containsExactly(-1);
+        assertThat(many.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void open_thatFailsToBuild_leavesTheOtherHandlesAsTheyWere() {
+        Index<User, String> byCity = Index.of("city", KeyCodec.ofString(), User::city).unique();
+
+        assertThatThrownBy(() -> Users.open(db, List.of(byCity))).isInstanceOf(DuplicateKey.class);
+
+        Users.numbered(9).forEach(each -> users.put(each.key(), each.value()));
+        assertThat(users.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void record_thatTheFunctionRejects_canBeReplacedDuringTheBuild() {
+        Index<User, Integer> byLength =
+                Index.of("length", KeyCodec.ofInt(), (User user) -> user.email().length())
+                        .deferred();
+        users.put(1, user(null));
+        var both = Users.open(db, List.of(byLength));
+        assertThatThrownBy(() -> both.buildIndexes(ProgressListener.NONE))
+                .isInstanceOf(NullPointerException.class);
+
+        both.put(1, user("a"));
+        both.buildIndexes(ProgressListener.NONE);
+
+        assertThat(both.query(byLength).keys()).containsExactly(1, 0, 2);
+    }
+
+    @Test
+    void load_replacesEntries_andReportsDuplicates() {
+        users.load(Stream.of(new TypedEntry<>(1, user("new"))));
+        assertThat(users.get(BY_EMAIL, "u1")).isNull();
+        assertThat(users.get(BY_EMAIL, "new")).isNotNull();
+
+        assertThatThrownBy(
+                        () -> users.load(Users.numbered(3).peek(each -> cancelIf(each.key() == 2))))
+                .isInstanceOf(CancellationException.class);
+        assertThat(users.get(BY_EMAIL, "new")).isNotNull();
+
+        assertThatThrownBy(() -> users.load(Stream.of(new TypedEntry<>(7, user("new")))))
+                .isInstanceOf(DuplicateKey.class);
+        assertThatIllegalStateException().isThrownBy(() -> users.get(BY_EMAIL, "new"));
+        users.delete(1);
+        users.buildIndexes(ProgressListener.NONE);
+        assertThat(users.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void buildsAndLoads_besideWritingThreads_missNothing() {
+        var plain = db.bucket("busy", KEYS, VALUES);
+        plain.load(Users.numbered(MANY));
+        var isDone = new AtomicBoolean();
+        try (var threads = Executors.newFixedThreadPool(2)) {
+            var writers =
+                    Stream.of(1, 2)
+                            .map(
+                                    seed ->
+                                            CompletableFuture.runAsync(
+                                                    () -> write(plain, seed, isDone), threads))
+                            .toList();
+            try {
+                for (int version = 1; version <= 3; version++) {
+                    var busy =
+                            db.bucket(
+                                    "busy",
+                                    KEYS,
+                                    VALUES,
+                                    List.of(BY_EMAIL.version(version), BY_TAG));
+                    assertThat(busy.verifyIndexes()).isEmpty();
+                    busy.load(Users.numbered(MANY / 2));
+                    assertThat(busy.verifyIndexes()).isEmpty();
+                }
+            } finally {
+                isDone.set(true);
+            }
+            writers.forEach(CompletableFuture::join);
+        }
+    }
+
+    private static void write(TypedBucket<Integer, User> bucket, int seed, AtomicBoolean isDone) {
+        var random = new SplittableRandom(seed);
+        while (!isDone.get()) {
+            int key = random.nextInt(MANY);
+            try {
+                if (random.nextInt(4) == 0) {
+                    bucket.delete(key);
+                } else {
+                    bucket.put(key, user(key + "/" + random.nextInt(3), "t" + random.nextInt(3)));
+                }
+            } catch (LogKVException.Conflict e) {
+                // a starved write has changed nothing
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.logkv.tests.typed;
+
+import static dev.logkv.tests.typed.Users.BY_EMAIL;
+import static dev.logkv.tests.typed.Users.BY_PLACE;
+import static dev.logkv.tests.typed.Users.BY_TAG;
+import static dev.logkv.tests.typed.Users.user;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Cursor;
+import dev.logkv.Expiry;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.build.GoldenArchive;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Pins what docs/format/typed-buckets.md specifies. {@link #main} generated the golden files; never
+ * change what it writes.
+ */
+class TypedFormatTest {
+
+    private static final Path ENTRIES = Path.of("src/test/resources/golden/typed-v1.txt");
+
+    @TempDir private Path store;
+
+    /** Writes the listing and the archive that the two arguments name. */
+    public static void main(String[] args) throws IOException {
+        Path store = Files.createTempDirectory("golden");
+        Files.write(Path.of(args[0]), write(store));
+        GoldenArchive.pack(store, Path.of(args[1]));
+    }
+
+    /** Writes a store, and returns its entries, with a placeholder for the random token. */
+    private static List<String> write(Path store) throws IOException {
+        try (LogKV db = LogKV.open(store, Users.small().build())) {
+            var users = Users.open(db, List.of(BY_EMAIL, BY_TAG));
+            users.put(1, user("ada", "a", "b"));
+            users.put(2, user(null, "a"), Expiry.at(Instant.parse("3000-01-01T00:00:00Z")));
+            Users.open(db, List.of(BY_PLACE.version(7).deferred()));
+            users.put(3, user("eve"));
+
+            byte[] token = Files.readAllBytes(store.resolve("000000000000.manifest.tmp"));
+            token[0] ^= (byte) 0x80;
+            HexFormat hex = HexFormat.of();
+            var lines = new ArrayList<String>();
+            for (String name : db.bucketNames()) {
+                try (Cursor cursor = db.bucket(name).scan(Range.all())) {
+                    while (cursor.next()) {
+                        String value =
+                                hex.formatHex(cursor.value())
+                                        .replace(hex.formatHex(token), "TOKEN");
+                        lines.add(
+                                String.join(
+                                        " ",
+                                        name,
+                                        hex.formatHex(cursor.key()),
+                                        value,
+                                        "" + cursor.expiry()));
+                    }
+                }
+            }
+            return lines;
+        }
+    }
+
+    @Test
+    void entries_areThoseOfTheGoldenListing() throws IOException {
+        assertThat(write(store)).isEqualTo(Files.readAllLines(ENTRIES));
+    }
+
+    @Test
+    void goldenStore_opensWithoutARebuild_andResumesItsBuild() throws IOException {
+        GoldenArchive.unpack("typed-v1.zip", store);
+
+        try (LogKV db = LogKV.open(store)) {
+            var users =
+                    Users.open(
+                            db,
+                            List.of(BY_EMAIL.deferred(), BY_TAG.deferred(), BY_PLACE.version(7)));
+
+            assertThat(users.get(BY_EMAIL, "ada")).isEqualTo(user("ada", "a", "b"));
+            assertThat(users.query(BY_TAG).keys()).containsExactly(1, 2, 1);
+            assertThat(users.query(BY_PLACE.version(7)).keys()).containsExactly(1, 2, 3);
+            assertThat(users.verifyIndexes()).isEmpty();
+        }
+    }
+}
