@@ -10,7 +10,10 @@ import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.cli.option.TypedJson;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -34,7 +37,8 @@ import picocli.CommandLine.ParentCommand;
             "  logkv get data btc",
             "  logkv get data xrp-eth/1570752011620/13519807 --bucket trades",
             "  logkv get data photo --raw > photo.jpg",
-            "  logkv get data visit/42 --bucket web --ttl"
+            "  logkv get data visit/42 --bucket web --ttl",
+            "  logkv get data '[\"ada\",7]' --bucket orders --json"
         })
 public final class GetCommand implements Callable<Integer> {
 
@@ -46,6 +50,7 @@ public final class GetCommand implements Callable<Integer> {
 
     @Mixin private BucketArguments bucket;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
 
     @Option(names = "--raw", description = "Print the bytes of the value without a newline.")
     private boolean raw;
@@ -59,13 +64,19 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        byte[] keyBytes = hex.parse(key);
+        boolean isJson = json.isSet(hex);
+        byte[] keyBytes = isJson ? null : hex.parse(key);
+        TypedJson records = null;
         Entry entry;
         try (Stores.Session session = store.openToRead()) {
             LogKV db = session.db();
             if (!bucket.exists(db)) {
                 context.streams().say(bucket.absence(db));
                 return ExitCodes.ABSENT;
+            }
+            if (keyBytes == null) {
+                records = json.of(db, bucket);
+                keyBytes = records.parseKey(key, /* isPrefix= */ false);
             }
             entry = bucket.existing(db).entry(keyBytes);
             if (entry == null) {
@@ -78,6 +89,8 @@ public final class GetCommand implements Callable<Integer> {
         if (timeToLive) {
             context.streams().out().line(timeToLive(entry.expiry()));
             context.streams().out().flush();
+        } else if (records != null) {
+            print(records.value(entry.key(), entry.value()).getBytes(StandardCharsets.UTF_8));
         } else {
             print(entry.value());
         }

@@ -9,8 +9,10 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.RangeArguments;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.cli.option.TypedJson;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +36,8 @@ import picocli.CommandLine.ParentCommand;
             "Examples:",
             "  logkv scan data",
             "  logkv scan data --bucket trades --prefix xrp-eth/ --reverse --limit 10",
-            "  logkv scan data --from 61 --to 6e --hex"
+            "  logkv scan data --from 61 --to 6e --hex",
+            "  logkv scan data --bucket orders --json --prefix ada"
         })
 public final class ScanCommand implements Callable<Integer> {
 
@@ -43,14 +46,18 @@ public final class ScanCommand implements Callable<Integer> {
     @Mixin private BucketArguments bucket;
     @Mixin private RangeArguments keys;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
 
     @Option(names = "--keys", description = "Print only the keys.")
     private boolean keysOnly;
 
     @Override
     public Integer call() {
-        Range range = keys.range(hex.isSet());
         Output out = context.streams().out();
+        if (json.isSet(hex)) {
+            return scanRecords(out);
+        }
+        Range range = keys.range(hex.isSet());
         try (Stores.Session session = store.openToRead();
                 Cursor cursor = bucket.existing(session.db()).scan(range)) {
             boolean isEmpty = true;
@@ -63,6 +70,24 @@ public final class ScanCommand implements Callable<Integer> {
             out.flush();
             if (isEmpty) {
                 ReservedBuckets.explainMiss(session.db(), bucket.name(), context.streams());
+            }
+        }
+        return ExitCodes.OK;
+    }
+
+    private int scanRecords(Output out) {
+        try (Stores.Session session = store.openToRead()) {
+            TypedJson records = json.of(session.db(), bucket);
+            try (Cursor cursor = bucket.existing(session.db()).scan(keys.range(records))) {
+                while (cursor.next()) {
+                    context.streams().checkInterrupted();
+                    out.line(
+                            keysOnly
+                                    ? records.key(cursor.key())
+                                    : records.entry(cursor.key(), cursor.value(), cursor.expiry()));
+                }
+            } finally {
+                out.flush();
             }
         }
         return ExitCodes.OK;

@@ -31,6 +31,15 @@ public final class BoundArguments {
         return KeyBounds.range(bytes(prefix, isHex), bytes(from, isHex), bytes(to, isHex));
     }
 
+    /** Returns the range, parsing the bounds as the keys of a typed bucket or their beginnings. */
+    public Range range(TypedJson json) {
+        return KeyBounds.range(bytes(prefix, json), bytes(from, json), bytes(to, json));
+    }
+
+    private static byte @Nullable [] bytes(@Nullable String bound, TypedJson json) {
+        return bound == null ? null : json.parseKey(bound, /* isPrefix= */ true);
+    }
+
     private static byte @Nullable [] bytes(@Nullable String bound, boolean isHex) {
         return bound == null ? null : KeyText.parse(bound, isHex);
     }

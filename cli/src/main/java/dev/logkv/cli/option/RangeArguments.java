@@ -17,7 +17,16 @@ public final class RangeArguments {
 
     /** Returns the range, parsing the bounds as text or as hexadecimal. */
     public Range range(boolean isHex) {
-        Range range = bounds.range(isHex).limit(limit);
+        return directed(bounds.range(isHex));
+    }
+
+    /** Returns the range, parsing the bounds as the keys of a typed bucket. */
+    public Range range(TypedJson json) {
+        return directed(bounds.range(json));
+    }
+
+    private Range directed(Range keys) {
+        Range range = keys.limit(limit);
         return reverse ? range.reversed() : range;
     }
 }

@@ -16,7 +16,7 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
 /** Creates JSON parsers and generators with this package's limits, and words their errors. */
-final class Json {
+public final class Json {
 
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
@@ -42,16 +42,16 @@ final class Json {
 
     private Json() {}
 
-    static JsonParser parser(String text) {
+    public static JsonParser parser(String text) {
         return FACTORY.createParser(ObjectReadContext.empty(), text);
     }
 
-    static JsonGenerator generator(OutputStream target) {
+    public static JsonGenerator generator(OutputStream target) {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), target);
     }
 
     /** Returns a user-facing description of a JSON error, with its column. */
-    static String problem(JacksonException failure) {
+    public static String problem(JacksonException failure) {
         if (failure instanceof StreamConstraintsException) {
             return exceededLimit(failure.getOriginalMessage());
         }

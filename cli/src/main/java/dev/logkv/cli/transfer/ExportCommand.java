@@ -16,8 +16,10 @@ import dev.logkv.cli.feed.AppliedChanges;
 import dev.logkv.cli.feed.SnapshotLines;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.RangeArguments;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.cli.option.TypedJson;
 import dev.logkv.cli.record.BatchLineWriter;
 import dev.logkv.cli.record.CsvRecordWriter;
 import dev.logkv.cli.record.CsvShape;
@@ -30,6 +32,7 @@ import dev.logkv.cli.record.ValueColumns;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -63,7 +66,9 @@ import picocli.CommandLine.Spec;
             "With --values, only the values are written, as stored. Each must be a"
                     + " JSON object. As csv they form a table without the keys, and their"
                     + " members must be strings, numbers, booleans or null. tsv is csv with"
-                    + " tabs."
+                    + " tabs.",
+            "With --json, the records of a typed bucket are written as JSON lines for other"
+                    + " programs. An import cannot encode them again."
         },
         footer = {
             "",
@@ -72,6 +77,7 @@ import picocli.CommandLine.Spec;
             "  logkv export data --bucket trades --prefix xrp-eth/ --output xrp-eth.jsonl",
             "  logkv export data --bucket events --values | jq .user",
             "  logkv export data --bucket trades --values --format csv --spreadsheet",
+            "  logkv export data --bucket orders --json --output orders.jsonl",
             "  logkv export data --all --output all.jsonl && logkv apply new all.jsonl"
         })
 public final class ExportCommand implements Callable<Integer> {
@@ -141,6 +147,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin private BucketArguments bucket;
     @Mixin private RangeArguments keys;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
 
     private long expiring;
 
@@ -153,12 +160,24 @@ public final class ExportCommand implements Callable<Integer> {
         if (output != null && format == null) {
             notices().misleadingName(output, fileFormat());
         }
-        Range range = keys.range(hex.isSet());
+        Range range = json.isSet(hex) ? Range.all() : keys.range(hex.isSet());
         try (Stores.Session session = store.openToRead();
                 Snapshot snapshot = session.db().snapshot()) {
             if (all) {
                 AppliedChanges.checkComplete(session.db(), snapshot);
                 write(out -> writeStore(session.db(), snapshot, out));
+            } else if (json.isSet(hex)) {
+                AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
+                TypedJson records = json.of(session.db(), bucket);
+                Range typed = keys.range(records);
+                write(
+                        out ->
+                                writeRecords(
+                                        snapshot,
+                                        bucket.existing(session.db()),
+                                        typed,
+                                        records,
+                                        out));
             } else {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 Bucket source = bucket.existing(session.db());
@@ -180,6 +199,10 @@ public final class ExportCommand implements Callable<Integer> {
                         "--all writes the whole store as JSON lines, and cannot be used with "
                                 + option.longestName());
             }
+        }
+        if (json.isSet(hex) && format != null && format != RecordFormat.JSONL) {
+            throw CommandFailure.usage(
+                    "--json writes JSON lines, and cannot be used with --format " + format);
         }
         if (spreadsheet && fileFormat() == RecordFormat.JSONL) {
             throw CommandFailure.usage("--spreadsheet needs --format csv or tsv");
@@ -236,6 +259,28 @@ public final class ExportCommand implements Callable<Integer> {
         notices().expiryTimes(expiring);
     }
 
+    private void writeRecords(
+            Snapshot snapshot, Bucket source, Range range, TypedJson records, OutputStream target)
+            throws IOException {
+        try (var out = new BufferedOutputStream(target, 64 << 10)) {
+            visit(
+                    "export",
+                    snapshot,
+                    source,
+                    range,
+                    cursor -> {
+                        String line =
+                                valuesOnly
+                                        ? records.value(cursor.key(), cursor.value())
+                                        : records.entry(
+                                                cursor.key(), cursor.value(), cursor.expiry());
+                        out.write(line.getBytes(StandardCharsets.UTF_8));
+                        out.write('\n');
+                        return true;
+                    });
+        }
+    }
+
     private RecordWriter writer(Snapshot snapshot, Bucket source, Range range, OutputStream out)
             throws IOException {
         if (fileFormat() == RecordFormat.JSONL) {
@@ -249,7 +294,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private RecordFormat fileFormat() {
-        if (all) {
+        if (all || json.isSet(hex)) {
             return RecordFormat.JSONL;
         }
         if (format != null) {
