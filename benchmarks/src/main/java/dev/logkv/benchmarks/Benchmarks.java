@@ -2,6 +2,7 @@ package dev.logkv.benchmarks;
 
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
+import dev.logkv.benchmarks.index.IndexesCommand;
 import dev.logkv.benchmarks.record.RecordCommand;
 import dev.logkv.benchmarks.server.ClusterCommand;
 import dev.logkv.benchmarks.server.ServerCommand;
@@ -37,6 +38,7 @@ public final class Benchmarks {
         CommandLine root = Preset.CUSTOM.command();
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
         root.addSubcommand(new SpeedCommand());
+        root.addSubcommand(new IndexesCommand());
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());
