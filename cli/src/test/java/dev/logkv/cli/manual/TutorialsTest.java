@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Tag("slow")
 class TutorialsTest {
-    static final List<String> TUTORIALS = List.of("embed", "replace-redis", "three-nodes");
+    static final List<String> TUTORIALS =
+            List.of("embed", "inventory", "market", "replace-redis", "three-nodes");
 
     private static final boolean IN_FULL = InSuite.Condition.isRunning("tutorials");
     private static final String SUITE_ONLY = "<!-- The rest runs only in";
