@@ -54,7 +54,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         this.keys = keys;
         this.values = values;
         this.indexes = indexes;
-        this.reads = Reads.CURRENT;
+        this.reads = new Reads.Current();
         this.batch = null;
         this.expiry = Expiry.never();
         this.durability = bucket.host().durability();
@@ -364,7 +364,8 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     public TypedBucket<K, V> in(Batch other) {
         return other instanceof Transaction transaction
                 ? in(transaction)
-                : new BucketView<>(this, Reads.CURRENT, requireNonNull(other), expiry, durability);
+                : new BucketView<>(
+                        this, new Reads.Current(), requireNonNull(other), expiry, durability);
     }
 
     @Override

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** Where a view reads: the store itself, a snapshot or a transaction. */
 sealed interface Reads {
 
-    /** Reads the current state. Two reads may see different states. */
-    Reads CURRENT = new Current();
-
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
     Cursor scan(Bucket bucket, Range range);
@@ -30,6 +27,7 @@ sealed interface Reads {
         return 0;
     }
 
+    /** Reads the current state. Two reads may see different states. */
     record Current() implements Reads {
         @Override
         public byte @Nullable [] get(Bucket bucket, byte[] key) {
