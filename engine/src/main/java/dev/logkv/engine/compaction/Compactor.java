@@ -40,12 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Compactor {
 
-    /**
-     * A target table smaller than the full table size divided by this is rewritten even if the
-     * sources do not overlap it, which reduces the number of small tables.
-     */
-    private static final int LEFT_ALONE_FRACTION = 4;
-
     private final TreeTools tools;
 
     Compactor(TreeTools tools) {
@@ -121,7 +115,7 @@ public final class Compactor {
                 new StepInputs(
                         plan.sources().stream().map(id -> find(version, id)).toList(),
                         plan.target().run() == Target.NEW_RUN ? null : find(version, into),
-                        tools.shape().tableBytes() / LEFT_ALONE_FRACTION,
+                        tools.shape().smallBytes(),
                         step.files()::table);
         return step(
                 inputs,

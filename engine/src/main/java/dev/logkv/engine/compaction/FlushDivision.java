@@ -15,12 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlushDivision {
 
-    /** A table that overlaps existing tables has the full table size divided by this. */
-    private static final int PARTS = 8;
-
-    /** Lower limit, in bytes, of the reduced size for overlapping tables. */
-    private static final int PART_BYTES_LEAST = 16 << 10;
-
     private final Version version;
     private final Retention retention;
     private final long tableBytes;
@@ -55,7 +49,7 @@ final class FlushDivision {
         this.partBytes =
                 retention.hasRangeDeletions()
                         ? Long.MAX_VALUE
-                        : Math.max(tableBytes / PARTS, PART_BYTES_LEAST);
+                        : Math.max(tableBytes / TreeShape.SMALL_PART, TreeShape.TABLE_BYTES_LEAST);
         this.leftBytes = logBytes;
         beginTable(null);
     }

@@ -51,10 +51,10 @@ public final class GarbageSurvey {
     /** Sampling a block, which may read from disk, counts as this many checks. */
     private static final int CHECKS_PER_BLOCK = 3;
 
-    /** How long a result is used although there have been writes, unless one was flushed. */
-    private static final long RESULT_MILLIS = 1_000;
-
-    /** That time in a large store, per table. It keeps the work per second constant. */
+    /**
+     * A result is used for a tick although there have been writes, unless one was flushed. In a
+     * large store it is used for this long per table, which keeps the work per second constant.
+     */
     private static final long RESULT_MILLIS_PER_TABLE = 8;
 
     /**
@@ -119,19 +119,17 @@ public final class GarbageSurvey {
      */
     public Garbage measure(Subject subject, long millis, boolean isUrgent, Progress progress) {
         List<TableMeta> all = new Tree(subject.version()).tables();
+        long newest = all.stream().mapToLong(t -> t.properties().sequenceMax()).max().orElse(0);
         Basis basis =
                 new Basis(
                         subject.version().log().number(),
-                        all.stream()
-                                .mapToLong(table -> table.properties().sequenceMax())
-                                .max()
-                                .orElse(0),
+                        newest,
                         Quarantine.runs(subject.version()).size(),
                         Arrays.stream(subject.snapshots()).boxed().toList());
         List<Stale> stale = findStale(subject, basis);
         Liveness liveness = new Liveness(subject, hashSeed);
         long storeBytes = all.stream().mapToLong(GarbageSurvey::weightOf).sum();
-        long resultMillis = Math.max(RESULT_MILLIS, RESULT_MILLIS_PER_TABLE * tables.size());
+        long resultMillis = Math.max(Pressure.TICK_MILLIS, RESULT_MILLIS_PER_TABLE * tables.size());
         int checks = 0;
         int updated = 0;
         for (Stale table : stale) {

@@ -34,7 +34,7 @@ public final class HiddenTables {
             List<Run> older = version.olderThan(run.id());
             for (TableMeta table : run.tables()) {
                 if (isAllExpired(table.properties(), subject.nowMillis())
-                        && !Picker.overlapsAny(older, table)) {
+                        && !Tree.overlapsAny(older, table)) {
                     hidden.add(new TableOfRun(run.id(), table.number()));
                 } else if (table.properties().rangeDeletions() > 0) {
                     for (Run below : older) {

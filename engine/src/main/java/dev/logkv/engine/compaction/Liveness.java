@@ -54,7 +54,7 @@ final class Liveness {
         Table table = tables.apply(meta.number());
         RunLookup newer = RunLookup.above(run, version, tables).overlapping(meta);
         boolean hasVersions = properties.deadBytes() > 0 || properties.rangeDeletions() > 0;
-        boolean keepsTombstones = Picker.overlapsAny(Quarantine.runs(version), meta);
+        boolean keepsTombstones = Tree.overlapsAny(Quarantine.runs(version), meta);
         long cut = properties.fileBytes() - meta.liveBytes();
         boolean dropsDeletions = !keepsTombstones && stripes.of(properties.sequenceMax()) == 0;
         long deletions = dropsDeletions ? TableSampler.rangeDeletionBytes(table) : 0;

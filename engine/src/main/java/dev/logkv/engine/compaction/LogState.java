@@ -14,31 +14,18 @@ import dev.logkv.engine.log.SegmentSizes;
 public record LogState(
         long capacityBytes, long usedBytes, boolean isEmpty, long sealedBytes, boolean mayRoll) {
 
-    /**
-     * Idle time before a long, empty segment is replaced by a short one. Long enough that a bursty
-     * writer does not start again with short segments.
-     */
-    private static final long SHRINK_MILLIS = 60_000;
-
-    /**
-     * A flush must move or free the capacity divided by this. It takes a new segment, and feeds and
-     * backups retain the old one at its full capacity.
-     */
-    private static final int FLUSH_PART = 8;
-
     /** Returns the idle time that is left until the active segment should be a short one. */
     public long untilShrinkMillis(long idleMillis) {
         return isEmpty && SegmentSizes.isOversized(capacityBytes, usedBytes)
-                ? Math.max(0, SHRINK_MILLIS - idleMillis)
+                ? Math.max(0, Pressure.MEMORY_MILLIS - idleMillis)
                 : Long.MAX_VALUE;
     }
 
-    /** Returns the bytes that justify a flush. */
+    /**
+     * Returns the bytes that a flush must move or free. It takes a new segment, and feeds and
+     * backups retain the old one at its full capacity.
+     */
     long flushBytesMin() {
-        return capacityBytes / FLUSH_PART;
-    }
-
-    public LogState withoutRoll() {
-        return new LogState(capacityBytes, usedBytes, isEmpty, sealedBytes, false);
+        return capacityBytes / TreeShape.SMALL_PART;
     }
 }

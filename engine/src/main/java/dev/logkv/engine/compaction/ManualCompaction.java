@@ -1,7 +1,6 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.TableOfRun;
-import dev.logkv.engine.compaction.Plan.Target;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.table.TableProperties;
@@ -13,8 +12,8 @@ import dev.logkv.engine.version.VersionChange;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * It therefore relies on the exact properties of the files, and never on samples.
  *
  * @param runs ids of the runs above the bottom level that contain part of the backlog
- * @param newestTable highest table number in the backlog
+ * @param newestTable no table of the backlog has a higher number
  * @param segments ids of the value segments in the backlog
  * @param recompression the files whose compression must change
  * @param range the scope of a compaction of one key range, which has none of the above; or null
@@ -50,17 +49,11 @@ public record ManualCompaction(
 
     /** Returns a backlog that covers the entire version. */
     public static ManualCompaction of(Version version) {
+        List<Run> upper = new Tree(version).upper();
         return new ManualCompaction(
-                new Tree(version)
-                        .upper().stream().map(Run::id).collect(Collectors.toUnmodifiableSet()),
-                version.runs().stream()
-                        .flatMap(run -> run.tables().stream())
-                        .mapToLong(TableMeta::number)
-                        .max()
-                        .orElse(0),
-                version.segments().stream()
-                        .map(SegmentMeta::id)
-                        .collect(Collectors.toUnmodifiableSet()),
+                upper.stream().map(Run::id).collect(Collectors.toSet()),
+                version.nextNumber() - 1,
+                Relocation.idsOf(version.segments()),
                 Recompression.NONE,
                 null);
     }
@@ -82,59 +75,40 @@ public record ManualCompaction(
     /** Returns whether the backlog is fully compacted. */
     public boolean isSettled(Version version, long nowMillis) {
         Tree tree = new Tree(version);
-        return !hasRunIn(tree)
-                && nextSweep(version).isEmpty()
-                && nextTable(tree, nowMillis).isEmpty()
-                && dueSegments(version).isEmpty();
+        return sourcesIn(tree.upper()).isEmpty()
+                && (range == null || range.next(version) == null)
+                && nextTable(tree, nowMillis) == null
+                && dueSegments(version, Long.MAX_VALUE).isEmpty();
     }
 
     /** Returns the size of the backlog's tables that have not been compacted yet. */
     public long remainingTableBytes(Version version) {
-        return new Tree(version)
-                .tables().stream()
-                        .filter(
-                                table ->
-                                        range == null
-                                                ? table.number() <= newestTable
-                                                : range.tables().contains(table.number()))
-                        .mapToLong(TableMeta::liveBytes)
-                        .sum();
+        LongPredicate isLeft = range == null ? n -> n <= newestTable : range.tables()::contains;
+        List<TableMeta> tables = new Tree(version).tables();
+        return tables.stream().mapToLong(t -> isLeft.test(t.number()) ? t.liveBytes() : 0).sum();
     }
 
     /** Returns the size of the values to move. It grows as compactions find dead values. */
     public long remainingValueBytes(Version version) {
-        return version.segments().stream()
-                .filter(this::isDue)
+        return dueSegments(version, Long.MAX_VALUE).stream()
                 .mapToLong(SegmentMeta::liveBytes)
                 .sum();
     }
 
-    private boolean hasRunIn(Tree tree) {
-        return tree.upper().stream().anyMatch(run -> runs.contains(run.id()));
+    /** Returns those of some adjacent runs that are in the backlog, or older than one that is. */
+    List<Run> sourcesIn(List<Run> upper) {
+        return upper.stream().dropWhile(run -> !runs.contains(run.id())).toList();
     }
 
-    /** Returns the next table of a range to sweep. */
-    Optional<TableOfRun> nextSweep(Version version) {
-        return range == null ? Optional.empty() : range.next(version);
-    }
-
-    /** Returns whether the last step was a sweep or rewrite for a range. */
-    boolean hadTurn() {
-        return range != null && range.hadTurn();
-    }
-
-    /** Returns the next table of the bottom level to rewrite. */
-    Optional<TableMeta> nextTable(Tree tree, long nowMillis) {
-        Run bottom = tree.bottom();
-        return bottom == null
-                ? Optional.empty()
-                : bottom.tables().stream()
-                        .filter(
-                                table ->
-                                        recompression.tables().contains(table.number())
-                                                || (table.number() <= newestTable
-                                                        && mayHaveGarbage(table, nowMillis)))
-                        .findFirst();
+    /** Returns the next table of the bottom level to rewrite, or null. */
+    @Nullable TableMeta nextTable(Tree tree, long nowMillis) {
+        for (TableMeta table : tree.bottomTables()) {
+            if (recompression.tables().contains(table.number())
+                    || (table.number() <= newestTable && mayHaveGarbage(table, nowMillis))) {
+                return table;
+            }
+        }
+        return null;
     }
 
     /** Returns whether a table may have garbage that is independent of other tables. */
@@ -146,12 +120,9 @@ public record ManualCompaction(
                 || (properties.expiring() > 0 && properties.expiryMinMillis() <= nowMillis);
     }
 
-    /** Returns the value segments that are left to empty. */
-    Set<Long> dueSegments(Version version) {
-        return version.segments().stream()
-                .filter(this::isDue)
-                .map(SegmentMeta::id)
-                .collect(Collectors.toUnmodifiableSet());
+    /** Returns the value segments that are left to empty, as far as the free space allows. */
+    List<SegmentMeta> dueSegments(Version version, long freeBytes) {
+        return Relocation.within(freeBytes, version, this::isDue);
     }
 
     /**
@@ -180,50 +151,26 @@ public record ManualCompaction(
         if (range != null) {
             return with(range.after(plan, before, outcome));
         }
-        Tree tree = new Tree(before);
-        if (!hasRunIn(tree)) {
+        if (sourcesIn(new Tree(before).upper()).isEmpty()) {
             return this;
         }
         Set<Long> moreSegments = new HashSet<>(segments);
         outcome.segments().forEach(segment -> moreSegments.add(segment.id()));
         Set<Long> moreRuns = new HashSet<>(runs);
-        boolean staysAbove =
-                switch (plan) {
-                    case Plan.Merge(List<Long> sources, Target target, _, _) ->
-                            follow(sources, target, outcome, moreRuns);
-                    case Plan.Move(List<Long> sources, _, Target target) ->
-                            follow(sources, target, outcome, moreRuns);
-                    case Plan.Rewrite(TableOfRun table, _) -> runs.contains(table.run());
-                    case Plan.Nothing(),
-                            Plan.AwaitSpace(),
-                            Plan.Flush(_),
-                            Plan.Drop(_),
-                            Plan.Sweep(_, _) ->
-                            false;
-                };
-        long newest =
-                outcome.tables().stream()
-                        .filter(_ -> staysAbove)
-                        .mapToLong(TableMeta::number)
-                        .reduce(newestTable, Math::max);
-        return new ManualCompaction(moreRuns, newest, moreSegments, recompression, null);
-    }
-
-    /**
-     * Adds the target to a set of runs, if it is an upper run that receives part of the backlog.
-     */
-    private boolean follow(List<Long> sources, Target target, Outcome outcome, Set<Long> more) {
-        if (target.level() == Version.BOTTOM || Collections.disjoint(runs, sources)) {
-            return false;
-        }
-        if (target.run() != Target.NEW_RUN) {
-            more.add(target.run());
-        }
+        long newest = newestTable;
+        boolean isOfBacklog =
+                plan instanceof Plan.Rewrite(TableOfRun table, _)
+                        ? runs.contains(table.run())
+                        : plan instanceof Plan.OfRound step
+                                && step.target().level() != Version.BOTTOM
+                                && !Collections.disjoint(runs, step.sources());
         for (VersionChange change : outcome.edit().changes()) {
-            if (change instanceof VersionChange.AddRun(long id, int _)) {
-                more.add(id);
+            if (isOfBacklog
+                    && change instanceof VersionChange.AddTable(long run, TableMeta table)) {
+                moreRuns.add(run);
+                newest = Math.max(newest, table.number());
             }
         }
-        return true;
+        return new ManualCompaction(moreRuns, newest, moreSegments, recompression, null);
     }
 }

@@ -9,7 +9,7 @@ package dev.logkv.engine.compaction;
  * @param log the unflushed log
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
- * @param scans estimated number of scans between two flushes
+ * @param scans the number of scans since the last step into the bottom level
  */
 public record PickerInput(
         long nowMillis,
@@ -18,11 +18,4 @@ public record PickerInput(
         LogState log,
         ManualCompaction backlog,
         long freeBytes,
-        long scans) {
-
-    /** Returns this input for a log that cannot roll. */
-    public PickerInput withoutRoll() {
-        return new PickerInput(
-                nowMillis, garbage, pressure, log.withoutRoll(), backlog, freeBytes, scans);
-    }
-}
+        long scans) {}

@@ -3,9 +3,28 @@ package dev.logkv.engine.compaction;
 import dev.logkv.engine.entry.KeySpan;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** One compaction step, as chosen by the {@link Picker}. */
 public sealed interface Plan {
+
+    /** Returns whether there is something to execute. */
+    default boolean isStep() {
+        return !(this instanceof Nothing || this instanceof AwaitSpace);
+    }
+
+    /** Returns the first plan that is a step, or else one that awaits space if either does. */
+    default Plan or(Supplier<Plan> second) {
+        Plan plan = isStep() ? this : second.get();
+        return plan instanceof Nothing ? this : plan;
+    }
+
+    /** A step of a round. */
+    sealed interface OfRound extends Plan {
+        List<Long> sources();
+
+        Target target();
+    }
 
     /** No compaction is needed now. */
     record Nothing() implements Plan {}
@@ -27,7 +46,7 @@ public sealed interface Plan {
      * @param sources ids of the adjacent runs that are from now on marked as being compacted into
      *     the target
      */
-    record Move(List<Long> sources, List<TableOfRun> tables, Target target) implements Plan {}
+    record Move(List<Long> sources, List<TableOfRun> tables, Target target) implements OfRound {}
 
     /** Drops {@link HiddenTables} without reading them. */
     record Drop(List<TableOfRun> tables) implements Plan {}
@@ -42,13 +61,7 @@ public sealed interface Plan {
      * @param leaving ids of the segments to relocate values from
      */
     record Merge(List<Long> sources, Target target, boolean nothingBelow, Set<Long> leaving)
-            implements Plan {
-
-        /** Returns the same step without value relocation. */
-        Merge leavingNothing() {
-            return new Merge(sources, target, nothingBelow, Set.of());
-        }
-    }
+            implements OfRound {}
 
     /**
      * Rewrites one table in place, to remove garbage from it or from the value segments that it

@@ -22,32 +22,35 @@ public record Pressure(
     /** The write rate to assume while it is unknown: higher than any real one. */
     public static final long FULL_SPEED = 1L << 40;
 
-    /** A store with no writes for this long is idle. */
-    public static final long IDLE_MILLIS = 1_000;
+    /** The time between two checks of a store. After this long without writes, it is idle. */
+    public static final long TICK_MILLIS = 1_000;
+
+    /** For this long after a burst of writes, a store expects another. */
+    public static final long MEMORY_MILLIS = 60_000;
 
     /**
      * A store with at most this write rate is quiet. Compactions do not disturb such a load, and it
      * may last for the life of the process.
      */
-    private static final long QUIET_BYTES_PER_SECOND = 16 << 10;
+    public static final long QUIET_BYTES_PER_SECOND = 16 << 10;
 
-    /** The tolerated garbage per live byte without writes. */
+    /**
+     * The tolerated garbage per live byte without writes. At full speed it is 1, and a compaction
+     * then writes about one byte per byte that it frees.
+     */
     private static final double SHARE_WHEN_IDLE = 0.2;
-
-    /** The same at full speed. A compaction then writes about one byte per byte that it frees. */
-    private static final double SHARE_UNDER_LOAD = 1;
 
     /**
      * A segment divided by this is the least garbage that matters. It is also the bytes per second
      * at which the tolerated share is halfway between its limits.
      */
-    private static final int SMALL_PART = 64;
+    private static final int FLOOR_PART = 64;
 
     /** Garbage is tolerated as long as writers could produce it within this many seconds. */
     private static final int PATIENCE_SECONDS = 10;
 
-    /** The limit for that garbage, in segments. */
-    private static final int PATIENCE_SEGMENTS = 4;
+    /** The limit for that garbage, in segments. A disk without room for as many is short. */
+    public static final int PATIENCE_SEGMENTS = 4;
 
     /** Garbage may be as large as a low headroom, or this part of it in a quiet store. */
     private static final int QUIET_HEADROOM_PART = 16;
@@ -72,22 +75,25 @@ public record Pressure(
         return bytesPerSecond <= QUIET_BYTES_PER_SECOND;
     }
 
-    /** Returns whether compactions need not wait for more input. */
-    boolean isEager() {
-        return isQuiet() || isShort || isExhausted();
-    }
-
     /** Returns the tolerated garbage per live byte. */
     double share() {
         double load = (double) rate() / (rate() + smallBytes());
-        return SHARE_WHEN_IDLE + (SHARE_UNDER_LOAD - SHARE_WHEN_IDLE) * load;
+        return SHARE_WHEN_IDLE + (1 - SHARE_WHEN_IDLE) * load;
     }
 
     /** Returns the garbage that is tolerated in a store of any size. */
     long floorBytes() {
-        return orWanted(
-                smallBytes()
-                        + Math.min(PATIENCE_SECONDS * rate(), PATIENCE_SEGMENTS * segmentBytes));
+        return orWanted(smallBytes() + Math.min(PATIENCE_SECONDS * rate(), patienceBytes()));
+    }
+
+    /** Returns the size below which neither garbage nor a rewrite matters under write load. */
+    long patienceBytes() {
+        return PATIENCE_SEGMENTS * segmentBytes;
+    }
+
+    /** Returns the garbage above which writers are throttled. A round is long due by then. */
+    double garbageLimit(long liveBytes) {
+        return Math.max((1 + SHARE_WHEN_IDLE) * liveBytes, 2.0 * patienceBytes() - segmentBytes);
     }
 
     /** Returns the given bytes, or those that would help a writer if they are fewer. */
@@ -97,9 +103,8 @@ public record Pressure(
         return headroomBytes > 0 ? Math.min(wanted, Math.ceilDiv(headroomBytes, part)) : wanted;
     }
 
-    /** Returns the cost of a step that writes nothing, in bytes. */
-    long smallBytes() {
-        return Math.max(1, segmentBytes / SMALL_PART);
+    private long smallBytes() {
+        return Math.max(1, segmentBytes / FLOOR_PART);
     }
 
     private long rate() {

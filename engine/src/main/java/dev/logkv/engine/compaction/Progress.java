@@ -43,7 +43,7 @@ public final class Progress {
     }
 
     /** Returns whether the work is cancelled. For code that does not count operations. */
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped.getAsBoolean();
     }
 

@@ -113,7 +113,7 @@ public final class Quarantine {
                             run,
                             table ->
                                     !corrupt.contains(table.number())
-                                            && Picker.overlapsAny(wanted, table));
+                                            && Tree.overlapsAny(wanted, table));
             if (!beneath.tables().isEmpty()) {
                 wanted.add(beneath);
             }
@@ -136,7 +136,7 @@ public final class Quarantine {
         SortedMap<Integer, List<TableMeta>> byIndex = new TreeMap<>();
         for (TableMeta table : run.tables()) {
             int index = older.size();
-            while (index > 0 && !Picker.overlaps(older.get(index - 1), table)) {
+            while (index > 0 && !older.get(index - 1).overlaps(table)) {
                 index--;
             }
             byIndex.computeIfAbsent(index, _ -> new ArrayList<>()).add(table);

@@ -11,10 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scope of a manual compaction of one key range. A round always starts at the first key of its
@@ -36,9 +35,7 @@ public record RangeCompaction(
     static RangeCompaction of(Version version, KeySpan span) {
         return new RangeCompaction(
                 span,
-                within(span, new Tree(version).tables())
-                        .map(TableMeta::number)
-                        .collect(Collectors.toUnmodifiableSet()),
+                within(span, new Tree(version).tables()),
                 version.segments().stream()
                         .collect(
                                 Collectors.toUnmodifiableMap(
@@ -53,16 +50,16 @@ public record RangeCompaction(
                 && Relocation.reclaimable(segment) - before >= FREED_MIN * segment.fileBytes();
     }
 
-    /** Returns the next table to sweep. */
-    Optional<TableOfRun> next(Version version) {
+    /** Returns the next sweep, or null if none is left. */
+    Plan.@Nullable Sweep next(Version version) {
         for (Run run : Quarantine.activeRuns(version).reversed()) {
             for (TableMeta table : run.overlapping(span.from(), span.to())) {
                 if (tables.contains(table.number())) {
-                    return Optional.of(new TableOfRun(run.id(), table.number()));
+                    return new Plan.Sweep(new TableOfRun(run.id(), table.number()), span);
                 }
             }
         }
-        return Optional.empty();
+        return null;
     }
 
     /**
@@ -78,7 +75,7 @@ public record RangeCompaction(
                 && new Tree(before)
                         .upperTables().stream()
                                 .anyMatch(table -> tables.contains(table.number()))) {
-            within(span, outcome.tables()).forEach(table -> left.add(table.number()));
+            left.addAll(within(span, outcome.tables()));
             outcome.segments().forEach(segment -> more.put(segment.id(), 0L));
         }
         return new RangeCompaction(
@@ -91,12 +88,11 @@ public record RangeCompaction(
                 || (change instanceof VersionChange.CutTable cut && tables.contains(cut.number()));
     }
 
-    private static Stream<TableMeta> within(KeySpan span, List<TableMeta> tables) {
+    private static Set<Long> within(KeySpan span, List<TableMeta> tables) {
         return tables.stream()
-                .filter(
-                        table ->
-                                !span.isEmpty()
-                                        && table.first().compareTo(span.to()) < 0
-                                        && table.last().compareTo(span.from()) >= 0);
+                .filter(table -> !span.isEmpty() && table.first().compareTo(span.to()) < 0)
+                .filter(table -> table.last().compareTo(span.from()) >= 0)
+                .map(TableMeta::number)
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

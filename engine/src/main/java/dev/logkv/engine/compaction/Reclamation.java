@@ -12,82 +12,65 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 
 /**
- * The policy for reclaiming space: weighs the garbage that each possible step frees against the
- * bytes that it writes. A pure function of the version and the {@link PickerInput}.
+ * Weighs what each optional step gains against the bytes that it writes. A pure function of the
+ * version and the {@link PickerInput}.
  *
- * <p>A step's <em>yield</em> is its gain divided by its cost. The store tolerates a share of
- * garbage per live byte, which the {@link Pressure} sets. While it has more, it takes the step with
- * the highest yield. While it has less, it takes only steps that yield twice that share. Below a
- * floor, it takes none. The first rule bounds the space. It also bounds the bytes written: some
- * step always yields a third of the share, because the steps together free all garbage and write
- * each live byte at most three times.
+ * <p>A step's <em>yield</em> is its gain divided by its cost, and the store takes the step with the
+ * highest yield of at least 1. The gain is the garbage that the step frees, times a <em>price</em>,
+ * plus the seeks that it saves.
+ *
+ * <p>The store tolerates a share of garbage per live byte, which the {@link Pressure} sets. Above
+ * that, the price is so high that some step always pays: the steps together free all garbage, and
+ * write each live byte at most three times. This bounds the space, and the price bounds the writes.
  */
 final class Reclamation {
 
-    /** Within the tolerance, a step must yield this many times the tolerated share. */
-    private static final int BARGAIN = 2;
+    /** The price is this factor above break-even outside the tolerance, and below it within. */
+    private static final double MARGIN = 3;
 
-    /** Above the tolerance, a step must yield the tolerated share divided by this. */
-    private static final int NECESSITY = 4;
+    /** The highest price, which is paid on a full disk. */
+    private static final double PRICE_MAX = 100;
 
-    /** The lowest yield, which is accepted on a full disk. */
-    private static final double YIELD_MIN = 0.01;
+    /** A scan's seek in one run is worth writing this many bytes, which takes about as long. */
+    private static final long BYTES_PER_SEEK = 32;
 
-    /** The fixed cost of a rewrite is at most the table's size divided by this. */
-    private static final int OVERHEAD_PART = 16;
+    /**
+     * The same up to a few segments in all. Queues and leaderboards are that small, and their scans
+     * meet the same hot keys in each run.
+     */
+    private static final long BYTES_PER_HOT_SEEK = 512;
 
-    /** Writers are throttled above this many times the live bytes in garbage that they caused. */
-    private static final double DEBT_FREE_SHARE = 1.2;
+    private record Option(double gain, long cost, Supplier<Plan> step) {
 
-    /** The same limit for a small store, in segments. */
-    private static final double DEBT_FREE_SEGMENTS = 7;
+        double yieldOf() {
+            return gain / Math.max(1, cost);
+        }
+    }
 
-    /** The debt is 1 when the garbage exceeds its limit by this fraction. */
-    private static final double EXCESS = 0.3;
-
-    /** A way to reclaim space. */
-    sealed interface Means {}
-
-    /** Flushes the log, so that a round finds what it overwrites or deletes. */
-    record Flush() implements Means {}
-
-    /** Compacts all upper runs into the bottom level. */
-    record Round() implements Means {}
-
-    /** Rewrites a table of the bottom level. */
-    record Rewrite(TableMeta table) implements Means {}
-
-    /** Empties value segments, by rewriting the tables that point to them. */
-    record Relocate(Set<Long> segments) implements Means {}
-
-    private record Option(Means means, double yield) {}
-
-    /** The bytes that a step frees, and the bytes that it writes. */
-    private record Balance(long gain, long cost) {}
+    private record Balance(long freedBytes, long writtenBytes) {}
 
     private final Version version;
     private final Tree tree;
+    private final PickerInput input;
     private final Garbage garbage;
     private final Pressure pressure;
-    private final LogState log;
-    private final long freeBytes;
-    private final List<TableMeta> bottom;
-    private final long unflushedBytes;
     private final long garbageBytes;
     private final long liveBytes;
+
+    /** The garbage that is known to a round only after a flush. */
+    private final long unflushedBytes;
+
+    private final Balance round;
 
     Reclamation(Version version, PickerInput input) {
         this.version = version;
         this.tree = new Tree(version);
+        this.input = input;
         this.garbage = input.garbage();
         this.pressure = input.pressure();
-        this.log = input.log();
-        this.freeBytes = input.freeBytes();
-        Run lowest = tree.bottom();
-        this.bottom = lowest == null ? List.of() : lowest.tables();
         long dead = 0;
         long unflushed = 0;
         long stored = 0;
@@ -102,136 +85,139 @@ final class Reclamation {
         this.garbageBytes =
                 dead + inLog + version.segments().stream().mapToLong(Relocation::reclaimable).sum();
         this.liveBytes = Math.max(1, stored - dead);
+        this.round = round(false);
     }
 
-    /** Returns the means that are worth their cost, the best first. */
-    List<Means> worthwhile() {
-        if (garbageBytes < pressure.floorBytes()) {
-            return List.of();
-        }
-        long tolerated = pressure.orWanted((long) (pressure.share() * liveBytes));
-        double yieldMin =
-                garbageBytes < tolerated
-                        ? BARGAIN * pressure.share()
-                        : Math.max(YIELD_MIN, (double) tolerated / liveBytes / NECESSITY);
-        return options().stream()
-                .filter(option -> option.yield() >= yieldMin)
-                .sorted(Comparator.comparingDouble(Option::yield).reversed())
-                .map(Option::means)
-                .toList();
-    }
-
-    /**
-     * Returns the debt for the garbage that overwrites have caused. Deletions and expiry cause
-     * little or none, because they take no space.
-     */
-    double debt() {
-        long written = log.sealedBytes();
-        for (TableMeta table : tree.upperTables()) {
-            written += GarbageSurvey.weightOf(table);
-        }
-        double limit =
-                Math.max(DEBT_FREE_SEGMENTS * pressure.segmentBytes(), DEBT_FREE_SHARE * liveBytes);
-        return Math.max(0, (Math.min(ofRound().gain(), written) / limit - 1) / EXCESS);
-    }
-
-    private List<Option> options() {
+    /** Returns the step with the highest yield of at least 1 for which there is space. */
+    Plan bestStep(Steps steps) {
+        double price = price();
         List<Option> options = new ArrayList<>();
-        Balance round = ofRound();
-        options.add(option(new Round(), round));
-        long flushMin = Math.max(pressure.floorBytes(), pressure.orWanted(log.flushBytesMin()));
-        if (log.mayRoll() && log.sealedBytes() == 0 && unflushedBytes >= flushMin) {
-            options.add(option(new Flush(), ofFlush(round)));
-        }
-        for (TableMeta table : bottom) {
+        double gain = price * round.freedBytes() + readGain();
+        options.add(new Option(gain, round.writtenBytes(), steps::intoBottom));
+        options.add(flush(price));
+        for (TableMeta table : tree.bottomTables()) {
             TableGarbage.Bytes own = garbage.of(table).own();
-            long overhead =
-                    Math.min(pressure.smallBytes(), GarbageSurvey.weightOf(table) / OVERHEAD_PART);
             options.add(
                     new Option(
-                            new Rewrite(table),
-                            (double) own.total() / Math.max(1, kept(table, own) + overhead)));
+                            price * own.total(), kept(table, own), () -> steps.toRewrite(table)));
         }
-        options.add(relocation());
-        return options;
+        options.add(relocation(price, steps));
+        options.removeIf(option -> option.yieldOf() < 1);
+        options.sort(Comparator.comparingDouble(Option::yieldOf).reversed());
+        Plan plan = new Plan.Nothing();
+        for (Option option : options) {
+            plan = plan.or(option.step());
+        }
+        return plan;
     }
 
-    private Option option(Means means, Balance balance) {
-        return new Option(
-                means, (double) balance.gain() / (balance.cost() + pressure.smallBytes()));
-    }
-
-    /** A round may pass over a bottom table that it overlaps, unless it shadows an entry there. */
-    private Balance ofRound() {
-        long gain = 0;
-        long cost = 0;
-        for (TableMeta table : tree.upperTables()) {
-            gain += garbage.of(table).flushed().total();
-            cost += kept(table, garbage.of(table).flushed());
-        }
-        for (TableMeta table : bottom) {
-            TableGarbage dead = garbage.of(table);
-            if (Picker.overlapsAny(tree.upper(), table)) {
-                gain += dead.shadowed().total() > 0 ? dead.flushed().total() : 0;
-                cost += kept(table, dead.flushed());
-            }
-        }
-        return new Balance(gain, cost);
-    }
-
-    /** Returns the balance of a flush and the round that follows it. */
-    private Balance ofFlush(Balance round) {
-        long cost = round.cost() + log.usedBytes() - garbage.logBytes();
-        for (TableMeta table : tree.tables()) {
-            cost -= garbage.of(table).unflushed().inTable();
-        }
-        for (TableMeta table : bottom) {
-            TableGarbage dead = garbage.of(table);
-            if (dead.unflushed().total() > 0 && !Picker.overlapsAny(tree.upper(), table)) {
-                cost += kept(table, dead.flushed());
-            }
-        }
-        return new Balance(round.gain() + unflushedBytes, Math.max(0, cost));
+    /** Returns the bytes that a round of all upper runs into the bottom level writes. */
+    long roundBytes() {
+        return round.writtenBytes();
     }
 
     /**
-     * Returns the best set of segments to empty. It starts with the least live segment, and grows
-     * as long as sharing the rewrite of the same tables raises the yield.
+     * Returns the garbage that overwrites have caused, divided by its limit. Deletions and expiry
+     * cause little or none, because they take no space.
      */
-    private Option relocation() {
-        Set<Long> wasteful =
-                version.segments().stream()
-                        .filter(segment -> Relocation.reclaimable(segment) > 0)
-                        .map(SegmentMeta::id)
-                        .collect(Collectors.toUnmodifiableSet());
-        Set<Long> possible = Relocation.within(freeBytes, version, wasteful);
+    double overwrittenPartOfLimit() {
+        long written =
+                input.log().sealedBytes()
+                        + tree.upperTables().stream().mapToLong(GarbageSurvey::weightOf).sum();
+        return Math.min(round.freedBytes(), written) / pressure.garbageLimit(liveBytes);
+    }
+
+    /** Returns the bytes that a step may write for each byte that it frees. */
+    private double price() {
+        if (garbageBytes < pressure.floorBytes()) {
+            return 0;
+        }
+        long tolerated = pressure.orWanted((long) (pressure.share() * liveBytes));
+        return garbageBytes < tolerated
+                ? 1 / (MARGIN * pressure.share())
+                : Math.min(PRICE_MAX, MARGIN * liveBytes / tolerated);
+    }
+
+    /**
+     * Returns what one run is worth to readers. The scans since the last round predict those until
+     * the next. A quiet store may be read for ever, so it tolerates no more upper runs than
+     * garbage.
+     */
+    private double readGain() {
+        double seeks = (double) input.scans() * Math.max(0, tree.runs().size() - 1);
+        double hot = Math.min(seeks * BYTES_PER_HOT_SEEK, (double) pressure.patienceBytes());
+        double quiet = pressure.isQuiet() ? Tree.bytesOf(tree.upper()) / pressure.share() : 0;
+        return Math.max(seeks * BYTES_PER_SEEK, hot) + quiet;
+    }
+
+    /** Returns the balance of a round of all upper runs into the bottom level. */
+    private Balance round(boolean isAfterFlush) {
+        long freed = 0;
+        long written = 0;
+        for (Run run : tree.runs()) {
+            for (TableMeta table : run.tables()) {
+                TableGarbage dead = garbage.of(table);
+                boolean isUpper = run.level() != Version.BOTTOM;
+                boolean isHit = isAfterFlush && dead.unflushed().total() > 0;
+                if (isUpper || isHit || Tree.overlapsAny(tree.upper(), table)) {
+                    // A round may pass over a bottom table, unless it shadows an entry there.
+                    freed += isUpper || dead.shadowed().total() > 0 ? dead.flushed().total() : 0;
+                    written += kept(table, (isHit ? dead.afterFlush() : dead).flushed());
+                }
+            }
+        }
+        return new Balance(freed, written);
+    }
+
+    /** Returns a flush, with the gain and cost of the round that follows it. */
+    private Option flush(double price) {
+        LogState log = input.log();
+        long bytesMin = Math.max(pressure.floorBytes(), pressure.orWanted(log.flushBytesMin()));
+        if (!log.mayRoll() || log.sealedBytes() > 0 || unflushedBytes < bytesMin) {
+            return new Option(0, 0, Plan.Nothing::new);
+        }
+        // Writers that have stopped after a few writes, such as a range deletion, need no long
+        // segment. But a short one cannot use the reserve.
+        boolean shrinks =
+                pressure.bytesPerSecond() == 0
+                        && !pressure.isShort()
+                        && !pressure.wantsSpace()
+                        && log.usedBytes() < log.flushBytesMin();
+        long cost = round(true).writtenBytes() + log.usedBytes() - garbage.logBytes();
+        double gain = price * (round.freedBytes() + unflushedBytes);
+        return new Option(gain, cost, () -> new Plan.Flush(shrinks));
+    }
+
+    /**
+     * Returns the best set of value segments to empty. It starts with the least live segment, and
+     * grows as long as sharing the rewrite of the same tables raises the yield.
+     */
+    private Option relocation(double price, Steps steps) {
         Map<Long, List<TableMeta>> referrers = new HashMap<>();
         for (TableMeta table : tree.tables()) {
             for (ValueReference reference : table.references()) {
                 referrers.computeIfAbsent(reference.segment(), _ -> new ArrayList<>()).add(table);
             }
         }
-        List<Long> segments = new ArrayList<>();
+        List<SegmentMeta> segments =
+                Relocation.within(
+                        input.freeBytes(), version, segment -> Relocation.reclaimable(segment) > 0);
         Set<Long> rewritten = new HashSet<>();
+        Option best = new Option(0, 0, Plan.Nothing::new);
         long gain = 0;
-        long cost = pressure.smallBytes();
-        double best = 0;
-        int bestCount = 0;
-        for (SegmentMeta segment : Relocation.deadestFirst(version)) {
-            if (possible.contains(segment.id())) {
-                segments.add(segment.id());
-                gain += Relocation.reclaimable(segment);
-                cost += segment.liveBytes();
-                for (TableMeta table : referrers.getOrDefault(segment.id(), List.of())) {
-                    cost += rewritten.add(table.number()) ? table.liveBytes() : 0;
-                }
-                if ((double) gain / cost > best) {
-                    best = (double) gain / cost;
-                    bestCount = segments.size();
-                }
+        long cost = 0;
+        for (int i = 0; i < segments.size(); i++) {
+            SegmentMeta segment = segments.get(i);
+            gain += Relocation.reclaimable(segment);
+            cost += segment.liveBytes();
+            for (TableMeta table : referrers.getOrDefault(segment.id(), List.of())) {
+                cost += rewritten.add(table.number()) ? table.liveBytes() : 0;
             }
+            List<SegmentMeta> first = segments.subList(0, i + 1);
+            Option option = new Option(price * gain, cost, () -> steps.toEmpty(first));
+            best = option.yieldOf() > best.yieldOf() ? option : best;
         }
-        return new Option(new Relocate(Set.copyOf(segments.subList(0, bestCount))), best);
+        return best;
     }
 
     /** Returns the bytes of a table that remain without some garbage. */

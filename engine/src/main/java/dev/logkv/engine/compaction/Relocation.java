@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -23,65 +24,50 @@ import java.util.stream.Collectors;
  */
 final class Relocation {
 
-    /**
-     * A compaction relocates a segment's values if less than this fraction of the segment is live.
-     */
-    private static final double LIVE_MIN = 0.5;
-
-    /**
-     * A compaction also relocates the values of a segment smaller than the full size divided by
-     * this, which reduces the number of small segments.
-     */
-    private static final int SMALL_FRACTION = 8;
-
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     static final int SPACE_PART = 2;
 
     private Relocation() {}
 
     /**
-     * Returns the segments from which a compaction into the bottom level relocates values.
+     * Returns the segments from which a compaction into the bottom level relocates values. Those
+     * are the mostly dead ones, and the small ones, which would otherwise accumulate.
      *
      * @param freeBytes free disk space
      */
     static Set<Long> inPassing(Version version, ValueSettings settings, long freeBytes) {
-        Set<Long> leaving =
-                version.segments().stream()
-                        .filter(
-                                segment ->
-                                        segment.liveBytes() < LIVE_MIN * segment.fileBytes()
-                                                || segment.fileBytes()
-                                                        < settings.segmentBytes() / SMALL_FRACTION)
-                        .map(SegmentMeta::id)
-                        .collect(Collectors.toUnmodifiableSet());
-        return within(freeBytes, version, leaving);
+        long smallBytes = settings.segmentBytes() / TreeShape.SMALL_PART;
+        return idsOf(
+                within(
+                        freeBytes,
+                        version,
+                        segment ->
+                                reclaimable(segment) > segment.liveBytes()
+                                        || segment.fileBytes() < smallBytes));
     }
 
     /**
-     * Returns those of the given segments that can be emptied within the free space, preferring the
-     * lowest live fraction. A segment's live values are copied before it is deleted, and a round
-     * may not reach its last value until the end.
+     * Returns those of the wanted segments that can be emptied within the free space, the lowest
+     * live fraction first. A segment's live values are copied before it is deleted, and a round may
+     * not reach its last value until the end.
      */
-    static Set<Long> within(long freeBytes, Version version, Set<Long> segments) {
+    static List<SegmentMeta> within(
+            long freeBytes, Version version, Predicate<SegmentMeta> wanted) {
+        List<SegmentMeta> segments =
+                version.segments().stream()
+                        .filter(wanted)
+                        .sorted(Comparator.comparingDouble(Relocation::livePart))
+                        .toList();
         long left = freeBytes / SPACE_PART;
-        Set<Long> within = new HashSet<>();
-        for (SegmentMeta segment : deadestFirst(version)) {
-            if (segments.contains(segment.id())) {
-                left -= segment.liveBytes();
-                if (left < 0) {
-                    break;
-                }
-                within.add(segment.id());
-            }
+        int count = 0;
+        while (count < segments.size() && segments.get(count).liveBytes() <= left) {
+            left -= segments.get(count++).liveBytes();
         }
-        return Set.copyOf(within);
+        return segments.subList(0, count);
     }
 
-    /** Returns the segments, the one with the lowest live fraction first. */
-    static List<SegmentMeta> deadestFirst(Version version) {
-        return version.segments().stream()
-                .sorted(Comparator.comparingDouble(Relocation::livePart))
-                .toList();
+    static Set<Long> idsOf(List<SegmentMeta> segments) {
+        return segments.stream().map(SegmentMeta::id).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the bytes that relocation saves: none for a segment that it has just written. */

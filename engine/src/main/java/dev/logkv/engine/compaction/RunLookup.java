@@ -36,8 +36,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
     /** Returns a lookup in those of these runs that overlap a table. */
     RunLookup overlapping(TableMeta table) {
-        return new RunLookup(
-                runs.stream().filter(run -> Picker.overlaps(run, table)).toList(), tables);
+        return new RunLookup(runs.stream().filter(run -> run.overlaps(table)).toList(), tables);
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Estimates the free disk space that compactions need. A compaction needs space before it reclaims
@@ -19,12 +18,6 @@ public final class StepSpace {
      * Free space that suffices for a normal step, in full tables. It is more than the step writes.
      */
     private static final int STEP_TABLES = 8;
-
-    /**
-     * A table larger than this many full tables is oversized: it contains a large value, or was
-     * written when the store had more disk space.
-     */
-    private static final int USUAL_TABLES = 2;
 
     private final TreeShape shape;
 
@@ -63,7 +56,7 @@ public final class StepSpace {
 
     private long ofAll(List<Run> runs, Set<Long> leaving) {
         return 2
-                * tables(runs)
+                * Tree.tablesOf(runs).stream()
                         .mapToLong(table -> bytesOf(table) + Relocation.bytesIn(leaving, table))
                         .sum();
     }
@@ -100,13 +93,13 @@ public final class StepSpace {
                         .orElse(0);
     }
 
-    /** Returns how many extra bytes a step may write because of a run's oversized tables. */
+    /**
+     * Returns how many extra bytes a step may write because a table is <i>oversized</i>: larger
+     * than a step. It has a large value, or was written when the store had more disk space.
+     */
     private long excess(Run run) {
-        return run.tables().stream()
-                .filter(this::isOversized)
-                .mapToLong(table -> table.properties().fileBytes() - shape.tableBytes())
-                .max()
-                .orElse(0);
+        long largest = largestFile(run);
+        return largest > shape.stepBytes() ? largest - shape.tableBytes() : 0;
     }
 
     private static long largestFile(Run run) {
@@ -121,14 +114,7 @@ public final class StepSpace {
      * its large value may be on either side of the cut.
      */
     long bytesOf(TableMeta table) {
-        return isOversized(table) ? table.properties().fileBytes() : table.liveBytes();
-    }
-
-    private boolean isOversized(TableMeta table) {
-        return table.properties().fileBytes() > USUAL_TABLES * shape.tableBytes();
-    }
-
-    private static Stream<TableMeta> tables(List<Run> runs) {
-        return runs.stream().flatMap(run -> run.tables().stream());
+        long fileBytes = table.properties().fileBytes();
+        return fileBytes > shape.stepBytes() ? fileBytes : table.liveBytes();
     }
 }

@@ -4,10 +4,8 @@ import dev.logkv.engine.compaction.Plan.Target;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,32 +26,44 @@ final class Tree {
         List<Long> sourceIds() {
             return sources.stream().map(Run::id).toList();
         }
+
+        boolean endsInBottom() {
+            return target.level() == Version.BOTTOM;
+        }
     }
 
     private final List<Run> runs;
 
-    /**
-     * Ids of the target runs of the rounds in progress. They have received only the keys of the
-     * completed steps.
-     */
-    private final Set<Long> targets;
+    private final @Nullable Run bottom;
+    private final List<Round> underWay;
 
     Tree(Version version) {
         runs = Quarantine.activeRuns(version);
-        targets =
+        bottom = runs.isEmpty() || runs.getLast().level() != Version.BOTTOM ? null : runs.getLast();
+        underWay =
                 runs.stream()
                         .map(Run::into)
                         .filter(into -> into != 0)
-                        .collect(Collectors.toUnmodifiableSet());
+                        .distinct()
+                        .map(this::roundInto)
+                        .toList();
     }
 
-    @Nullable Run bottom() {
-        return runs.isEmpty() || runs.getLast().level() != Version.BOTTOM ? null : runs.getLast();
+    static long bytesOf(List<Run> runs) {
+        return runs.stream().mapToLong(Run::liveBytes).sum();
+    }
+
+    static boolean overlapsAny(List<Run> runs, TableMeta table) {
+        return runs.stream().anyMatch(run -> run.overlaps(table));
+    }
+
+    static List<TableMeta> tablesOf(List<Run> runs) {
+        return runs.stream().flatMap(run -> run.tables().stream()).toList();
     }
 
     /** Returns the runs above the bottom, the newest first. */
     List<Run> upper() {
-        return bottom() == null ? runs : runs.subList(0, runs.size() - 1);
+        return bottom == null ? runs : runs.subList(0, runs.size() - 1);
     }
 
     /** Returns all runs, the newest first. */
@@ -63,63 +73,47 @@ final class Tree {
 
     /** Returns the tables of all runs. */
     List<TableMeta> tables() {
-        return runs.stream().flatMap(run -> run.tables().stream()).toList();
+        return tablesOf(runs);
     }
 
     /** Returns the tables above the bottom. */
     List<TableMeta> upperTables() {
-        return upper().stream().flatMap(run -> run.tables().stream()).toList();
+        return tablesOf(upper());
+    }
+
+    List<TableMeta> bottomTables() {
+        return bottom == null ? List.of() : bottom.tables();
     }
 
     /** Returns the runs of an upper level that no round is writing to, the newest first. */
     List<Run> complete(int level) {
-        return upper().stream()
-                .filter(run -> run.level() == level && !targets.contains(run.id()))
-                .toList();
+        return upper().stream().filter(run -> run.level() == level && isComplete(run)).toList();
     }
 
-    /**
-     * Returns the adjacent runs directly above the bottom level that can be compacted into it
-     * together.
-     *
-     * @param levelMin the topmost level to include
-     */
-    List<Run> aboveBottom(int levelMin) {
-        List<Run> upper = upper();
-        int from = upper.size();
-        while (from > 0
-                && upper.get(from - 1).level() >= levelMin
-                && !targets.contains(upper.get(from - 1).id())) {
-            from--;
-        }
-        return upper.subList(from, upper.size());
+    /** Returns the adjacent runs that can be compacted into the bottom level, the newest first. */
+    List<Run> aboveBottom() {
+        return upper().reversed().stream().takeWhile(this::isComplete).toList().reversed();
     }
 
-    /** Returns the runs that are older than both the sources and the target. */
-    List<Run> below(Target target, List<Run> sources) {
-        int index =
-                1
-                        + runs.indexOf(
-                                target.run() == Target.NEW_RUN
-                                        ? sources.getLast()
-                                        : find(target.run()));
-        return runs.subList(index, runs.size());
+    private boolean isComplete(Run run) {
+        return runs.stream().noneMatch(source -> source.into() == run.id());
+    }
+
+    /** Returns whether no run that is older than all those of a round overlaps them. */
+    boolean hasNothingBelow(Round round) {
+        List<Run> read = runsOf(round);
+        List<Run> below = runs.subList(runs.indexOf(read.getLast()) + 1, runs.size());
+        return tablesOf(read).stream().noneMatch(table -> overlapsAny(below, table));
     }
 
     /** Returns the rounds in progress, the one with the newest sources first. */
     List<Round> underWay() {
-        List<Round> rounds = new ArrayList<>();
-        runs.stream()
-                .map(Run::into)
-                .filter(into -> into != 0)
-                .distinct()
-                .forEach(into -> rounds.add(roundInto(into)));
-        return rounds;
+        return underWay;
     }
 
     /** Returns whether a round into the bottom level is in progress. */
     boolean isBottomBusy() {
-        return underWay().stream().anyMatch(round -> round.target().level() == Version.BOTTOM);
+        return underWay.stream().anyMatch(Round::endsInBottom);
     }
 
     /** Returns the runs that a round reads: its sources, and its target if that already exists. */
@@ -131,11 +125,14 @@ final class Tree {
     }
 
     Target bottomTarget() {
-        Run bottom = bottom();
         return new Target(bottom == null ? Target.NEW_RUN : bottom.id(), Version.BOTTOM);
     }
 
-    Run find(long id) {
+    TableMeta find(Plan.TableOfRun place) {
+        return Objects.requireNonNull(find(place.run()).table(place.number()));
+    }
+
+    private Run find(long id) {
         return runs.stream()
                 .filter(run -> run.id() == id)
                 .findFirst()

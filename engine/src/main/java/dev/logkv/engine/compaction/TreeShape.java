@@ -6,8 +6,7 @@ import dev.logkv.engine.table.TableSettings;
  * The size parameters of the LSM tree: table size, runs per level, number of levels and block size.
  *
  * @param tableBytes size of a full table, in bytes
- * @param runsPerLevel the number of runs at which an upper level is full and can be compacted into
- *     one run
+ * @param runsPerLevel the number of runs at which an upper level is full under write load
  * @param upperLevels the number of levels above the bottom level, 1 to 5; the two levels after
  *     those are reserved for the {@link Quarantine}
  * @param blockBytes size of a data block, in bytes
@@ -18,11 +17,11 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      * A trade-off: more runs per level raise read amplification, and fewer raise write
      * amplification.
      */
-    private static final int RUNS_PER_LEVEL = 6;
+    private static final int RUNS_PER_LEVEL = 12;
 
     /**
      * With three upper levels, an entry is compacted at most twice before it enters the bottom
-     * level, and the upper levels can collect a few hundred memtables.
+     * level, and the upper levels can collect over a thousand memtables.
      */
     private static final int UPPER_LEVELS = 3;
 
@@ -36,7 +35,10 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      * Lower limit, in bytes, when a small disk budget reduces the table size. The options may set
      * less.
      */
-    private static final long TABLE_BYTES_LEAST = 16 << 10;
+    static final long TABLE_BYTES_LEAST = 16 << 10;
+
+    /** The same limit when write load reduces the table size. */
+    private static final long LOADED_BYTES_LEAST = 16 << 20;
 
     /**
      * Approximate number of full tables that one compaction step writes. Its inputs are deleted
@@ -44,11 +46,8 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      */
     private static final int TABLES_OF_A_STEP = 2;
 
-    /** Under write load, a compaction's table takes at most the store's size divided by this. */
-    private static final int PART_OF_STORE = 64;
-
-    /** Lower limit, in bytes, of that size. The options may set less. */
-    private static final long LOADED_BYTES_LEAST = 16 << 20;
+    /** A table or segment is small if it has less than the full size divided by this. */
+    static final int SMALL_PART = 8;
 
     /** Returns the default shape with the given table size. */
     public static TreeShape of(long tableBytes) {
@@ -61,10 +60,7 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      * @param roomBytes the disk budget: the store's size plus the free disk space
      */
     public TreeShape fitting(long roomBytes) {
-        long part = Math.max(roomBytes / PART_OF_ROOM, TABLE_BYTES_LEAST);
-        return part >= tableBytes
-                ? this
-                : new TreeShape(part, runsPerLevel, upperLevels, blockBytes);
+        return partOf(roomBytes, TABLE_BYTES_LEAST);
     }
 
     /**
@@ -74,8 +70,22 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      * @param storeBytes the size of all tables
      */
     TreeShape underLoad(long storeBytes) {
-        long part = Math.max(storeBytes / PART_OF_STORE, LOADED_BYTES_LEAST);
+        return partOf(storeBytes, LOADED_BYTES_LEAST);
+    }
+
+    private TreeShape partOf(long bytes, long leastBytes) {
+        long part = Math.max(bytes / PART_OF_ROOM, leastBytes);
         return new TreeShape(Math.min(part, tableBytes), runsPerLevel, upperLevels, blockBytes);
+    }
+
+    /** Returns the runs that make a level full. A quiet store has time to keep half as many. */
+    int fullRuns(boolean isQuiet) {
+        return isQuiet ? Math.max(2, runsPerLevel / 2) : runsPerLevel;
+    }
+
+    /** Returns the size below which a table is compacted with others, instead of being moved. */
+    long smallBytes() {
+        return tableBytes / SMALL_PART;
     }
 
     /** Returns the write limit of one compaction step, in bytes. */

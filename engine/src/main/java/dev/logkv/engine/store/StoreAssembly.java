@@ -158,7 +158,7 @@ final class StoreAssembly {
                         memoryBudget,
                         environment.memory(),
                         options.stallTimeout(),
-                        view -> Math.max(tools.picker().debt(view.version()), garbage.debt()),
+                        view -> tools.picker().runDebt(view.version()),
                         measures,
                         toFlush);
         SpaceWait spaceWait =

@@ -41,8 +41,8 @@ public record CompactionContext(
         InstantSource expiryClock,
         Measures measures) {
 
-    /** Delay before a retry when the disk is full. */
-    static final long SPACE_RETRY_MILLIS = 500;
+    /** The least time between two attempts to find space, unless a writer is waiting for it. */
+    static final long SPACE_RETRY_MILLIS = 250;
 
     /** Minimum allowance for table overhead in addition to the entries. */
     private static final long SPACE_RESERVE_BYTES = 64 << 10;

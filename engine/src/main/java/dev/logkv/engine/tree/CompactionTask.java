@@ -16,7 +16,6 @@ import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.entry.KeySpan;
-import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.read.View;
@@ -29,6 +28,7 @@ import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.ActiveSegment;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,20 +44,16 @@ public final class CompactionTask implements Task {
     /** Polling interval while a flush is being prepared, or a writer waits for one. */
     private static final long SOON_MILLIS = 5;
 
-    /** The time between checks while there are writes. */
-    private static final long CHECK_MILLIS = Pressure.IDLE_MILLIS;
+    /** A closing store takes steps until it has written as much as this many full ones. */
+    private static final int CLOSE_FULL_STEPS = 2;
 
-    /** The least time between two flushes for maintenance, unless a writer is waiting. */
-    private static final long FLUSH_MILLIS = 250;
-
-    /** A closing store may compact this many bytes per byte that it has appended to the log. */
-    private static final int CLOSE_BYTES_PER_LOG_BYTE = 4;
-
-    /** The limit for that work, in full steps. */
-    private static final int CLOSE_FULL_STEPS_MAX = 2;
-
-    /** The limit for its steps, which may read much and write little. */
+    /** The limit for those steps, which may read much and write little. */
     private static final int CLOSE_STEPS_MAX = 16;
+
+    /** Flushes the log on the calling thread, if there is space for that. */
+    public interface FlushAtClose {
+        void run() throws IOException;
+    }
 
     private final CompactionContext context;
     private final Signal signal;
@@ -75,12 +71,17 @@ public final class CompactionTask implements Task {
 
     // The remaining fields are confined to the task, and to the close that follows it.
 
-    private final RecentScans recentScans = new RecentScans();
     private final Containment containment;
     private final WriteRate rate;
     private final long openedSequence;
     private @Nullable ManualRun manual;
     private long nextFlushMillis = Long.MIN_VALUE;
+
+    /** The number of scans at the last step into the bottom level. */
+    private long compactedScans;
+
+    /** Not null once the store closes. */
+    private @Nullable FlushAtClose flushAtClose;
 
     /** The number of refused writes at the last flush. Each refusal is worth one early flush. */
     private long flushedRefusals;
@@ -143,8 +144,10 @@ public final class CompactionTask implements Task {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
-            long next = step();
-            context.throttle().setSpaceDebt(next == AT_ONCE ? context.headroom().debt() : 0);
+            long next = turn();
+            if (next != AT_ONCE) {
+                context.throttle().setSpaceDebt(0); // no space is being reclaimed
+            }
             return next;
         } catch (RuntimeException | InternalError failure) {
             if (failure instanceof LogKVException.Corruption cause && containment.contain(cause)) {
@@ -157,7 +160,7 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long step() throws IOException {
+    private long turn() throws IOException {
         context.show();
         context.leaks().poll();
         context.tables().updateResidency();
@@ -165,27 +168,27 @@ public final class CompactionTask implements Task {
         if (request != null && manual == null) {
             manual = new ManualRun(context, request);
         }
-        Progress progress =
-                new Progress(
-                        () ->
-                                context.health().isClosed()
-                                        || (request != null && request.isCancelled()));
-        rate.update(
-                context.state().visibleSequence(),
-                appendedBytes.getAsLong(),
-                context.scheduler().millis());
+        BooleanSupplier isStopped =
+                () -> context.health().isClosed() || (request != null && request.isCancelled());
+        long sequence = context.state().visibleSequence();
+        rate.update(sequence, appendedBytes.getAsLong(), context.scheduler().millis());
         idle = rate.isIdle();
-        Pressure pressure = pressure();
+        return step(pressure(), new Progress(isStopped));
+    }
+
+    /** Measures the store and takes one step; returns the milliseconds until the next. */
+    private long step(Pressure pressure, Progress progress) throws IOException {
+        boolean isUrgent = pressure.wantsSpace() || flushAtClose != null;
         long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
-        Garbage garbage = context.garbage().measure(nowMillis, pressure.wantsSpace(), progress);
+        Garbage garbage = context.garbage().measure(nowMillis, isUrgent, progress);
         StepContext step = stepContext(nowMillis, progress);
         if (containment.announce()) {
             var _ = active.trySeal(false);
         }
         try {
-            long next = maintain(step, input(step, garbage, pressure));
+            long next = maintain(step, input(step, garbage, pressure, mayRoll(pressure)));
             // Nothing wakes this task when a lost range is deleted.
-            return containment.hasCorruptFiles() ? Math.min(next, CHECK_MILLIS) : next;
+            return containment.hasCorruptFiles() ? Math.min(next, Pressure.TICK_MILLIS) : next;
         } catch (IOException e) {
             long neededBytes = Math.max(step.tools().shape().stepBytes(), progress.writtenBytes());
             if (context.isSpaceLow(e, neededBytes)) {
@@ -218,14 +221,18 @@ public final class CompactionTask implements Task {
                 progress);
     }
 
-    private PickerInput input(StepContext step, Garbage garbage, Pressure pressure) {
+    private boolean mayRoll(Pressure pressure) {
+        boolean isUnanswered =
+                context.spaceWait().refusals() != flushedRefusals
+                        || context.state().view().hasSealed();
+        return (pressure.isExhausted() && isUnanswered)
+                || (manual == null && context.scheduler().millis() >= nextFlushMillis);
+    }
+
+    private PickerInput input(
+            StepContext step, Garbage garbage, Pressure pressure, boolean mayRoll) {
         View view = context.state().view();
         Segment segment = view.segments()[0];
-        boolean isUnanswered =
-                context.spaceWait().refusals() != flushedRefusals || view.hasSealed();
-        boolean mayRoll =
-                (pressure.isExhausted() && isUnanswered)
-                        || (manual == null && context.scheduler().millis() >= nextFlushMillis);
         return new PickerInput(
                 step.nowMillis(),
                 garbage,
@@ -238,17 +245,15 @@ public final class CompactionTask implements Task {
                         mayRoll),
                 manual == null ? ManualCompaction.NONE : manual.backlog(),
                 Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
-                recentScans.count(
-                        step.version().log().number(),
-                        context.measures().scans().latency().count()));
+                scans() - compactedScans);
     }
 
-    /** Takes one step, and returns the milliseconds until the next. */
+    private long scans() {
+        return context.measures().scans().latency().count();
+    }
+
     private long maintain(StepContext step, PickerInput input) throws IOException {
         Version version = containment.forPicker(step.version());
-        if (context.garbage().setDebt(Picker.garbageDebt(version, input))) {
-            context.throttle().update();
-        }
         ManualRun run = manual;
         if (run != null && run.request.isCancelled()) {
             return cancel(run, step);
@@ -271,18 +276,19 @@ public final class CompactionTask implements Task {
             if (next != Scheduler.UNTIL_WOKEN) {
                 return next;
             }
-            plan = picker.pick(version, input.withoutRoll());
+            plan = picker.pick(version, input(step, input.garbage(), input.pressure(), false));
         }
         if (run != null) {
             run.reportProgress(version);
             boolean isSettled = run.backlog().isSettled(version, step.nowMillis());
-            if (isSettled || plan instanceof Plan.Nothing) {
-                if (finish(run, step, isSettled) || Picker.isStuck(plan)) {
-                    return AT_ONCE;
-                }
+            boolean isLast = isSettled || plan instanceof Plan.Nothing;
+            if (isLast && (finish(run, step, isSettled) || !plan.isStep())) {
+                return AT_ONCE;
             }
         }
-        if (!Picker.isStuck(plan)) {
+        if (plan.isStep()) {
+            double debt = Math.max(Picker.garbageDebt(version, input), context.headroom().debt());
+            context.throttle().setSpaceDebt(debt);
             return execute(plan, step, input.pressure()) ? AT_ONCE : awaitSpace();
         }
         if (install(containment.trim(step, 0))) {
@@ -298,15 +304,21 @@ public final class CompactionTask implements Task {
      * Seals the active segment. Returns the milliseconds until the next step, or {@link
      * Scheduler#UNTIL_WOKEN} if no flush is possible.
      */
-    private long flush(boolean shrinks) {
+    private long flush(boolean shrinks) throws IOException {
+        if (flushAtClose != null) {
+            flushAtClose.run();
+            nextFlushMillis = Long.MAX_VALUE;
+            return AT_ONCE;
+        }
         if (context.state().view().hasSealed()) {
             return SOON_MILLIS;
         }
         return switch (active.trySeal(shrinks)) {
             case DONE -> {
-                nextFlushMillis = context.scheduler().millis() + FLUSH_MILLIS;
+                nextFlushMillis =
+                        context.scheduler().millis() + CompactionContext.SPACE_RETRY_MILLIS;
                 flushedRefusals = context.spaceWait().refusals();
-                yield CHECK_MILLIS; // the flush wakes this task
+                yield Pressure.TICK_MILLIS; // the flush wakes this task
             }
             case SOON -> SOON_MILLIS;
             case IMPOSSIBLE -> Scheduler.UNTIL_WOKEN;
@@ -323,7 +335,7 @@ public final class CompactionTask implements Task {
         if (install(containment.trim(step, run.isFull() ? run.request.number : 0))) {
             return true;
         }
-        if (!run.scrub.step()) {
+        if (!run.scrubMore(step.tools().shape().stepBytes())) {
             if (!isSettled) {
                 events.warn(
                         "the compaction of %s has left deleted values in the value log, because the"
@@ -332,7 +344,7 @@ public final class CompactionTask implements Task {
                         context.directory().path());
             }
             manual = null;
-            requests.finish(run.request, run.scrub.failure());
+            requests.finish(run.request, run.failure());
         }
         return false;
     }
@@ -360,6 +372,9 @@ public final class CompactionTask implements Task {
         Outcome outcome = tools.compactor().execute(plan, step);
         if (outcome != null) {
             var _ = install(outcome.equals(Outcome.NONE) ? null : outcome);
+            if (plan instanceof Plan.OfRound round && round.target().level() == Version.BOTTOM) {
+                compactedScans = scans();
+            }
             if (manual != null) {
                 manual.executed(plan, step.version(), outcome);
             }
@@ -393,7 +408,7 @@ public final class CompactionTask implements Task {
                 || !input.garbage().isCurrent()
                 || !input.log().mayRoll()
                 || !active.wakeCompactionAfter(rate.sequence())) {
-            return CHECK_MILLIS;
+            return Pressure.TICK_MILLIS;
         }
         long shrink = input.log().untilShrinkMillis(rate.idleMillis());
         long next = shrink == 0 ? Scheduler.UNTIL_WOKEN : shrink; // 0 if it has just failed
@@ -406,7 +421,7 @@ public final class CompactionTask implements Task {
                 context.expiryClock().equals(context.clock())
                         ? expiryMillis - context.clock().millis()
                         : 0;
-        return Math.min(next, Math.max(CHECK_MILLIS, expiry));
+        return Math.min(next, Math.max(Pressure.TICK_MILLIS, expiry));
     }
 
     private long awaitSpace() throws IOException {
@@ -420,46 +435,25 @@ public final class CompactionTask implements Task {
 
     /**
      * Takes the steps that are due even at full write speed, so that a store keeps up although it
-     * is only ever open briefly. They may write one step's worth, or more in proportion to what was
-     * appended since the open. What the task has written counts against that, so a store that was
-     * open for long owes nothing. Call it on an engine thread, after the tasks have stopped.
-     *
-     * @param flush flushes the log, if there is space for that
+     * is only ever open briefly. What the task has written counts against their limit, so a store
+     * that was open for long owes nothing. Call it on an engine thread, after the tasks have
+     * stopped.
      */
-    public void catchUpAtClose(Cleanup.Step flush) throws Exception {
+    public void catchUpAtClose(FlushAtClose flush) throws IOException {
         manual = null;
-        long stepBytes = context.diskBudget().tools().shape().stepBytes();
-        long bytesMax =
-                Math.clamp(
-                        CLOSE_BYTES_PER_LOG_BYTE * appendedBytes.getAsLong(),
-                        stepBytes,
-                        CLOSE_FULL_STEPS_MAX * stepBytes);
-        Pressure pressure = Pressure.atFullSpeed(context.diskBudget().longestSegmentBytes());
-        boolean mayRoll = true;
-        long stepsMax = steps.get() + CLOSE_STEPS_MAX;
-        while (context.state().visibleSequence() != openedSequence
-                && !context.health().isReadOnly()
-                && steps.get() < stepsMax
-                && writtenBytes.get() < bytesMax
-                && context.diskBudget().hasSpaceToShrink()) {
+        flushAtClose = flush;
+        compactedScans = scans();
+        DiskBudget budget = context.diskBudget();
+        Pressure pressure = Pressure.atFullSpeed(budget.longestSegmentBytes());
+        long bytesMax = CLOSE_FULL_STEPS * budget.tools().shape().stepBytes();
+        boolean isDue = context.state().visibleSequence() != openedSequence;
+        for (int i = 0; isDue && i < CLOSE_STEPS_MAX && writtenBytes.get() < bytesMax; i++) {
             context.show();
-            long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
-            Garbage garbage = context.garbage().measure(nowMillis, true, Progress.free());
-            StepContext step = stepContext(nowMillis, Progress.free());
-            if (containment.isNeeded(step.version())) {
-                return;
-            }
-            PickerInput input = input(step, garbage, pressure);
-            Plan plan =
-                    step.tools()
-                            .picker()
-                            .pick(step.version(), mayRoll ? input : input.withoutRoll());
-            if (plan instanceof Plan.Flush) {
-                flush.run();
-                mayRoll = false;
-            } else if (Picker.isStuck(plan) || !execute(plan, step, pressure)) {
-                return;
-            }
+            isDue =
+                    !context.health().isReadOnly()
+                            && budget.hasSpaceToShrink()
+                            && !containment.isNeeded(context.tables().version())
+                            && step(pressure, Progress.free()) == AT_ONCE;
         }
     }
 

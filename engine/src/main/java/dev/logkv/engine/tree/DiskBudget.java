@@ -2,6 +2,7 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.Options;
 import dev.logkv.engine.compaction.HiddenTables;
+import dev.logkv.engine.compaction.Pressure;
 import dev.logkv.engine.compaction.StepSpace;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
@@ -31,9 +32,6 @@ public final class DiskBudget implements SegmentSupply.Space {
      * size.
      */
     private static final int DELETIONS = 4;
-
-    /** Disk space counts as low if writes would be refused within this many more segments. */
-    private static final int SHORT_SEGMENTS = 4;
 
     /** Segments grow faster while the store is this many times as large as one of them. */
     private static final int LARGE_STORE_SEGMENTS = 4;
@@ -296,7 +294,7 @@ public final class DiskBudget implements SegmentSupply.Space {
      */
     boolean makeRoom() throws IOException {
         long segment = state.view().segments()[0].capacity();
-        long enough = leftByWriters(segment) + SHORT_SEGMENTS * segment;
+        long enough = leftByWriters(segment) + Pressure.PATIENCE_SEGMENTS * segment;
         finished.makeRoom(enough);
         return directory.freeBytes() >= enough;
     }

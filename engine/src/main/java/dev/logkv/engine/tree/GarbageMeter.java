@@ -12,8 +12,8 @@ import dev.logkv.engine.version.Version;
 import java.util.Arrays;
 
 /**
- * Runs the {@link GarbageSurvey} on an open store, and publishes its results to the metrics and the
- * throttle. Thread-safe; only the measurements block.
+ * Runs the {@link GarbageSurvey} on an open store, and publishes its results to the metrics.
+ * Thread-safe; only the measurements block.
  */
 public final class GarbageMeter {
 
@@ -22,9 +22,6 @@ public final class GarbageMeter {
 
     /** The same for the live bytes, which would include what an ignored memtable deletes. */
     private static final int LIVE_MEMTABLES_MAX = 64;
-
-    /** Bounds the time of one measurement of the live bytes. */
-    private static final int LIVE_CALLS_MAX = 64;
 
     private final ReadState state;
     private final Snapshots snapshots;
@@ -38,7 +35,6 @@ public final class GarbageMeter {
 
     private volatile long reclaimableBytes;
     private volatile boolean hasMeasured;
-    private volatile double debt;
 
     public GarbageMeter(ReadState state, Snapshots snapshots, Scheduler scheduler, long hashSeed) {
         this.state = state;
@@ -78,17 +74,12 @@ public final class GarbageMeter {
                         Arrays.stream(view.segments()).mapToLong(Segment::usedBytes).sum()
                                 + DiskBudget.tableBytesOf(version)
                                 + DiskBudget.valueBytesOf(version);
-                var subject =
-                        subject(
-                                view,
-                                LIVE_MEMTABLES_MAX,
-                                new long[] {state.visibleSequence()},
-                                nowMillis);
+                long[] newest = {state.visibleSequence()};
+                var subject = subject(view, LIVE_MEMTABLES_MAX, newest, nowMillis);
                 Garbage garbage;
-                int calls = 0;
                 do { // a large store takes several calls, each of which measures some tables
                     garbage = liveSurvey.measure(subject, scheduler.millis(), true, progress);
-                } while (!garbage.isCurrent() && ++calls < LIVE_CALLS_MAX);
+                } while (!garbage.isCurrent() && !progress.isStopped());
                 return Math.max(0, stored - garbage.reclaimableBytes(version));
             } finally {
                 state.unpin(view);
@@ -103,18 +94,6 @@ public final class GarbageMeter {
     /** Returns the result of the last measurement. */
     public long reclaimableBytes() {
         return reclaimableBytes;
-    }
-
-    /** Returns the throttle's debt for garbage. */
-    public double debt() {
-        return debt;
-    }
-
-    /** Sets the debt, and returns whether it has changed. */
-    boolean setDebt(double debt) {
-        boolean changes = debt != this.debt;
-        this.debt = debt;
-        return changes;
     }
 
     private static GarbageSurvey.Subject subject(

@@ -5,6 +5,7 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
+import dev.logkv.engine.write.Throttle;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
@@ -18,14 +19,8 @@ import java.util.function.LongSupplier;
  */
 public final class Headroom {
 
-    /** The least time between two wake-ups of the compaction task. */
-    private static final long WAKE_MILLIS = 250;
-
     /** While compactions run, writers are throttled below this many segments of headroom. */
     private static final int THROTTLED_SEGMENTS = 16;
-
-    /** The debt when no headroom is left. It limits a writer to about 7 MiB/s. */
-    private static final double DEBT_MAX = 1.5;
 
     private final DiskBudget budget;
     private final ReadState state;
@@ -61,7 +56,7 @@ public final class Headroom {
         long balance = balance();
         if (isLow(balance)) {
             long now = scheduler.millis();
-            if (!isWatched || now - requestMillis >= WAKE_MILLIS) {
+            if (!isWatched || now - requestMillis >= CompactionContext.SPACE_RETRY_MILLIS) {
                 requestMillis = now;
                 isWatched = true;
                 compaction.send();
@@ -92,7 +87,7 @@ public final class Headroom {
             return 0;
         }
         double left = (double) balance() / (THROTTLED_SEGMENTS * budget.longestSegmentBytes());
-        return DEBT_MAX * Math.clamp(1 - left, 0, 1);
+        return Throttle.DEBT_MAX * Math.clamp(1 - left, 0, 1);
     }
 
     /** Returns the headroom, or a negative number if the reserved space is partly used. */

@@ -1,5 +1,6 @@
 package dev.logkv.engine.tree;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.ManualCompaction;
 import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Plan;
@@ -8,6 +9,7 @@ import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.tree.CompactionRequests.Request;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The state of the manual compaction in progress. Confined to the compaction task. */
 final class ManualRun {
@@ -15,7 +17,10 @@ final class ManualRun {
     final Request request;
 
     /** Verifies the files that a full compaction does not rewrite; empty for a range. */
-    final Scrub scrub;
+    private final Scrub scrub;
+
+    /** The error for the last file that the scrub could not read. */
+    private LogKVException.@Nullable Io failure;
 
     private final CompactionContext context;
     private ManualCompaction backlog;
@@ -29,10 +34,10 @@ final class ManualRun {
     ManualRun(CompactionContext context, Request request) throws IOException {
         this.context = context;
         this.request = request;
-        this.scrub = new Scrub(context.tables());
+        this.scrub = new Scrub(context, unreadable -> failure = unreadable);
         this.backlog = backlogOf(context, request);
         if (isFull()) {
-            scrub.begin(context.tables().version());
+            scrub.begin(0);
         }
     }
 
@@ -53,6 +58,15 @@ final class ManualRun {
 
     ManualCompaction backlog() {
         return backlog;
+    }
+
+    /** Verifies some of the files that are left; returns false if there were none. */
+    boolean scrubMore(long bytes) {
+        return scrub.verify(bytes) > 0 || !scrub.isDone();
+    }
+
+    LogKVException.@Nullable Io failure() {
+        return failure;
     }
 
     /** Starts over, because the quarantine has rearranged the runs. */

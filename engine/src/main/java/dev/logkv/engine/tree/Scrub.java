@@ -2,89 +2,146 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.fs.FileSweep;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.values.ValueSegment;
+import dev.logkv.engine.read.View;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.SegmentMeta;
+import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the checksums of the files that a manual compaction has not rewritten. Corruption in
- * cold or deleted data fails every backup, but no read or compaction would find it. An unreadable
- * file fails the request rather than the compaction task, whose retries would make the store
- * read-only. Confined to that task.
+ * Verifies the checksums of a store's tables and value segments, in slices. Corruption in cold or
+ * deleted data fails every backup, but no read or compaction would find it. A <i>pass</i> covers
+ * the files that the store has from its start until their turn. Not thread-safe.
  */
 final class Scrub {
 
-    private final TableSet files;
-    private final Queue<Long> tables = new ArrayDeque<>();
-    private final Queue<Long> segments = new ArrayDeque<>();
-    private LogKVException.@Nullable Io failure;
-
-    Scrub(TableSet files) {
-        this.files = files;
+    /**
+     * The part of a table or value segment that the pass has yet to verify.
+     *
+     * @param isGuess whether the offset is arbitrary, rather than the start of a checksummed part
+     */
+    private record Remainder(
+            boolean isTable, long number, long fileBytes, long from, boolean isGuess) {
+        Remainder at(long offset, boolean guessed) {
+            return new Remainder(isTable, number, fileBytes, offset, guessed);
+        }
     }
 
-    /** Starts over with the files of a version. */
-    void begin(Version version) {
-        failure = null;
-        tables.clear();
-        segments.clear();
-        version.runs().forEach(run -> run.tables().forEach(table -> tables.add(table.number())));
-        version.segments().forEach(segment -> segments.add(segment.id()));
+    /** Verifies an entire file, and throws {@link LogKVException.Corruption} if it is corrupt. */
+    private interface Examination {
+        void run() throws IOException;
     }
 
-    /** Verifies one file that is still in the store; returns false if there is none left. */
-    boolean step() {
-        while (!tables.isEmpty()) {
-            long number = tables.remove();
-            if (files.lists(number)) {
-                verify(TableFiles.name(number), () -> files.table(number).checkSumsAgain());
-                return true;
+    private final CompactionContext context;
+    private final Consumer<LogKVException.Io> unreadable;
+    private final Deque<Remainder> pass = new ArrayDeque<>();
+
+    /**
+     * @param unreadable receives the error for a file that cannot be read. It is not thrown,
+     *     because a task's retries would make the store read-only
+     */
+    Scrub(CompactionContext context, Consumer<LogKVException.Io> unreadable) {
+        this.context = context;
+        this.unreadable = unreadable;
+    }
+
+    /**
+     * Begins a pass.
+     *
+     * @param start the fraction of all bytes at which it starts and ends, less than 1
+     */
+    void begin(double start) {
+        Version version = context.state().view().version();
+        for (Run run : version.runs()) {
+            for (TableMeta table : run.tables()) {
+                pass.add(
+                        new Remainder(
+                                true, table.number(), table.properties().fileBytes(), 0, false));
             }
         }
-        while (!segments.isEmpty()) {
-            long id = segments.remove();
-            if (files.listsSegment(id)) {
-                verify(SegmentFiles.name(id), () -> files.segment(id).checkRecords());
-                return true;
-            }
+        for (SegmentMeta segment : version.segments()) {
+            pass.add(new Remainder(false, segment.id(), segment.fileBytes(), 0, false));
         }
-        return false;
+        long skipped = (long) (start * pass.stream().mapToLong(Remainder::fileBytes).sum());
+        while (skipped > 0) {
+            Remainder file = pass.remove();
+            pass.add(file);
+            if (skipped < file.fileBytes()) {
+                pass.addFirst(file.at(skipped, true));
+            }
+            skipped -= file.fileBytes();
+        }
     }
 
-    /** Returns the error for the last file that could not be read, or null if all could. */
-    LogKVException.@Nullable Io failure() {
-        return failure;
+    boolean isDone() {
+        return pass.isEmpty();
     }
 
-    private void verify(String file, Check check) {
-        LogKVException.Io unreadable = verify(file, check, files.corruptFiles()::suspect);
-        failure = unreadable == null ? failure : unreadable;
+    /** Verifies about this many bytes, and returns how many it has read. */
+    long verify(long bytes) {
+        View view = context.state().pin();
+        try {
+            long done = 0;
+            while (done < bytes && !isDone() && !context.health().isClosed()) {
+                done += verify(view, pass.remove(), bytes - done);
+            }
+            return done;
+        } finally {
+            context.state().unpin(view);
+        }
     }
 
-    /** Verifies one file; returns the error if it cannot be read, otherwise null. */
-    static LogKVException.@Nullable Io verify(
-            String file, Check check, Consumer<LogKVException.Corruption> corrupt) {
+    private long verify(View view, Remainder remainder, long bytes) {
+        if (remainder.isTable()) {
+            Table table = view.table(remainder.number());
+            return table == null
+                    ? 0
+                    : sweep(table.name(), table.sweep(), remainder, bytes, table::checkSumsAgain);
+        }
+        ValueSegment segment = view.valueSegment(remainder.number());
+        return segment == null
+                ? 0
+                : sweep(segment.name(), segment.sweep(), remainder, bytes, segment::checkRecords);
+    }
+
+    /** Sweeps part of a file, and puts what is left of it back into the pass. */
+    private long sweep(
+            String name,
+            FileSweep sweep,
+            Remainder remainder,
+            long bytes,
+            Examination examination) {
+        try (StoreFile file = context.directory().open(name)) {
+            long from = remainder.isGuess() ? sweep.startAfter(remainder.from()) : remainder.from();
+            long reached = sweep.verify(file, from, from + bytes);
+            if (reached != FileSweep.MISMATCH) {
+                if (reached < remainder.fileBytes()) {
+                    pass.addFirst(remainder.at(reached, false));
+                }
+                return reached - remainder.from();
+            }
+        } catch (LogKVException.Corruption | IOException | InternalError _) {
+            // the examination tells corruption from an unreadable page and a passing failure
+        }
         try {
             try {
-                check.run();
+                examination.run();
             } finally {
                 MappedReads.settle(); // an unreadable page is not corruption
             }
         } catch (LogKVException.Corruption cause) {
-            corrupt.accept(cause);
-        } catch (IOException | InternalError unreadable) {
-            return new LogKVException.Io("cannot read " + file + " to verify it", unreadable);
+            context.health().reportCorruption(cause);
+        } catch (IOException | InternalError e) {
+            unreadable.accept(new LogKVException.Io("cannot read " + name + " to verify it", e));
         }
-        return null;
-    }
-
-    /** Verifies an entire file, and throws {@link LogKVException.Corruption} if it is corrupt. */
-    interface Check {
-        void run() throws IOException;
+        return remainder.fileBytes();
     }
 }

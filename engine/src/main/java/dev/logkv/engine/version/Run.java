@@ -50,6 +50,11 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
         return from < to ? tables.subList(from, to) : List.of();
     }
 
+    /** Returns whether a table's key range overlaps one of this run's tables. */
+    public boolean overlaps(TableMeta table) {
+        return !overlapping(table.first(), table.last()).isEmpty();
+    }
+
     /**
      * Returns the index of the first table that meets a condition, which all later tables must also
      * meet.

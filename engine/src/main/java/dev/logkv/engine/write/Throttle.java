@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The writer that completes each {@value #PACE_BYTES} bytes of the log pauses before its write
  * returns, with no lock held. For flushes and compactions, the pause is proportional to the square
- * of the debt, a ratio that measures their backlog. A small debt thus costs little, and the write
- * and compaction rates converge. With a steeper start, writers would oscillate between fast and
- * slow, and leave the processors idle in the slow phases.
+ * of the largest of three debts, which measure the backlog of flushes, sorted runs and space. A
+ * small debt thus costs little, and the write and compaction rates converge. With a steeper start,
+ * writers would oscillate between fast and slow, and leave the processors idle in the slow phases.
  *
  * <p>Writers stall when another memtable would not fit the memory budget, until one is flushed.
  * They also stall briefly while a bulk load is installed.
@@ -49,10 +49,10 @@ public final class Throttle {
     private static final long LAG_NANOS = 200_000_000;
 
     /**
-     * The longest pause. Including wake-up latency, it keeps a write under 20 ms, unless a large
-     * one pays for space debt.
+     * A higher debt causes no longer pause. Including wake-up latency, this keeps a write under 20
+     * ms, unless a large one pays for space debt.
      */
-    private static final long PAUSE_NANOS_MAX = 8_000_000;
+    public static final double DEBT_MAX = Math.sqrt(2);
 
     /**
      * The pause for space debt grows with the size of a write, up to this size. Large batches would
@@ -80,7 +80,7 @@ public final class Throttle {
     private final long memoryBudget;
     private final MemoryAllocator memory;
     private final Duration stallTimeout;
-    private final ToDoubleFunction<View> compactionDebt;
+    private final ToDoubleFunction<View> runDebt;
     private final Measures measures;
     private final Signal flush;
 
@@ -121,7 +121,7 @@ public final class Throttle {
      * @param memoryBudget this store's own budget, in bytes
      * @param memory reports the debt of a budget that several stores share
      * @param stallTimeout the longest that a write may stall
-     * @param compactionDebt computes the compaction debt of a view
+     * @param runDebt computes the debt for the sorted runs of a view
      * @param flush the task that a stall waits for
      */
     public Throttle(
@@ -130,7 +130,7 @@ public final class Throttle {
             long memoryBudget,
             MemoryAllocator memory,
             Duration stallTimeout,
-            ToDoubleFunction<View> compactionDebt,
+            ToDoubleFunction<View> runDebt,
             Measures measures,
             Signal flush) {
         this.scheduler = scheduler;
@@ -138,7 +138,7 @@ public final class Throttle {
         this.memoryBudget = memoryBudget;
         this.memory = memory;
         this.stallTimeout = stallTimeout;
-        this.compactionDebt = compactionDebt;
+        this.runDebt = runDebt;
         this.measures = measures;
         this.flush = flush;
     }
@@ -152,7 +152,7 @@ public final class Throttle {
         synchronized (this) {
             View view = state.view();
             updatedFor = null;
-            debt = Math.max(flushDebt(view), compactionDebt.applyAsDouble(view));
+            debt = Math.max(flushDebt(view), runDebt.applyAsDouble(view));
             if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
                     stopped = new CompletableFuture<>();
@@ -175,7 +175,7 @@ public final class Throttle {
         }
     }
 
-    /** Sets the debt for a disk that fills while compactions are still reclaiming space. */
+    /** Sets the debt for space that writers take faster than compactions reclaim it. */
     public void setSpaceDebt(double spaceDebt) {
         this.spaceDebt = spaceDebt;
     }
@@ -328,14 +328,12 @@ public final class Throttle {
     void pace(double lag, long appendedBytes, boolean isDeferred) {
         long bytes =
                 Math.min(appendedBytes - pacedBytes.getAndSet(appendedBytes), CHARGED_BYTES_MAX);
-        double forSpace = spaceDebt * spaceDebt * PAUSE_NANOS * bytes / PACE_BYTES;
-        double forDebt = debt * debt * PAUSE_NANOS;
-        double forSegment = lag * LAG_NANOS;
-        double owed = Math.max(forDebt, forSegment);
-        if (owed > 0 || forSpace > 0) {
-            long nanos = Math.max(Math.min((long) owed, PAUSE_NANOS_MAX), (long) forSpace);
-            boolean isForSegment = Math.max(forDebt, forSpace) < forSegment;
-            Cause cause = isForSegment ? Cause.SEGMENT : Cause.BACKLOG;
+        long forSpace = pauseNanos(spaceDebt) * bytes / PACE_BYTES;
+        long forDebt = Math.max(pauseNanos(debt), forSpace);
+        long forSegment = Math.min((long) (lag * LAG_NANOS), pauseNanos(DEBT_MAX));
+        long nanos = Math.max(forDebt, forSegment);
+        if (nanos > 0) {
+            Cause cause = forDebt < forSegment ? Cause.SEGMENT : Cause.BACKLOG;
             if (isDeferred) {
                 defer(nanos);
                 measures.addStall(cause, nanos);
@@ -346,6 +344,11 @@ public final class Throttle {
             }
             pausedNanos.addAndGet(nanos);
         }
+    }
+
+    private static long pauseNanos(double debt) {
+        double limited = Math.min(debt, DEBT_MAX);
+        return (long) (limited * limited * PAUSE_NANOS);
     }
 
     private synchronized void defer(long nanos) {

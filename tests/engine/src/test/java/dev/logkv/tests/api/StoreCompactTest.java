@@ -95,8 +95,9 @@ final class StoreCompactTest {
         newer.close();
         store.scheduler().advance(DAY_MILLIS);
         assertThat(tableBytes())
-                .as("only what the older one sees stays")
-                .isBetween(2 * once, held - once / 2);
+                .as("what the older one sees stays, within the bound of an idle store")
+                .isBetween(2 * once, 2 * once * 13 / 10)
+                .isLessThan(held);
         older.close();
         store.scheduler().advance(MINUTE_MILLIS);
         // Each table was rewritten separately, so there are more and smaller tables.

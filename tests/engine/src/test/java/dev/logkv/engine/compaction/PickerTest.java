@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
  * covers compaction debt and the size of flushed tables.
  */
 @Tag("slow")
-final class LevelTriggersTest {
+final class PickerTest {
 
     private static final Garbage UNMEASURED =
             new Garbage(Map.of(), List.of(), 0, Garbage.NEVER, false);
 
-    /** The number of runs that make a level full. Its compaction may wait for twice as many. */
+    /** The number of runs that make a level full. */
     private static final int RUNS_PER_LEVEL = 2;
 
     private static final int VALUE_BYTES = 100;
@@ -41,92 +41,81 @@ final class LevelTriggersTest {
     }
 
     @Test
-    void pick_noRoundIsUnderWay_mergesAFullLevelAtOnce() throws IOException {
+    void pick_fullLevelIsMuchSmallerThanTheBottom_goesToTheNextLevel() throws IOException {
         bottomOf(200);
-        flush(0, 20);
+        flush(0, 10);
         assertThat(pick()).isEqualTo(new Plan.Nothing());
-        flush(0, 20);
+        flush(0, 10);
         assertThat(targetLevel()).isEqualTo(1);
-    }
-
-    @Test
-    void pick_fullLevelWillSoonBeEnoughForTheBottom_waitsForThatAndGoesThere() throws IOException {
-        bottomOf(200);
-        flush(0, 50);
-        for (int i = 1; i < 2 * RUNS_PER_LEVEL - 1; i++) {
-            flush(0, 50);
-            assertThat(pick()).as("after %d flushes", i + 1).isEqualTo(new Plan.Nothing());
-        }
-        flush(0, 50);
-        assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
-    }
-
-    @Test
-    void pick_manyScansOfASmallStore_compactIntoOneRun() throws IOException {
-        bottomOf(20);
-        assertThat(pickAfter(1_000_000)).isEqualTo(new Plan.Nothing());
-        flush(0, 2);
-        assertThat(pickAfter(2)).isEqualTo(new Plan.Nothing());
-        assertThat(levelOf(pickAfter(100))).isEqualTo(Version.BOTTOM);
-    }
-
-    @Test
-    void pick_manyScansOfALargeStore_causeNoCompaction() throws IOException {
-        bottomOf(1_000);
-        flush(0, 2);
-        assertThat(pickAfter(1_000_000_000)).isEqualTo(new Plan.Nothing());
     }
 
     @Test
     void pick_fullLevelIsAsLargeAsTheBottom_goesThereAtOnce() throws IOException {
         bottomOf(200);
-        flush(0, 100);
+        flush(0, 120);
         assertThat(pick()).isEqualTo(new Plan.Nothing());
-        flush(0, 100);
+        flush(0, 120);
         assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
     }
 
     @Test
-    void pick_nobodyWritesAnyMore_theRunsThatHaveWaitedGoIntoTheBottom() throws IOException {
-        bottomOf(200);
-        flush(0, 50);
-        flush(0, 50);
-        assertThat(pick()).isEqualTo(new Plan.Nothing());
-        assertThat(levelOf(tree.picker.pick(tree.version, input(ManualCompaction.NONE, true))))
-                .isEqualTo(Version.BOTTOM);
+    void pick_levelFillsDuringARoundIntoTheBottom_doesNotWaitForIt() throws IOException {
+        beginRoundIntoTheBottom();
+        flush(0, 10);
+        assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
+        flush(0, 10);
+        assertThat(targetLevel()).isEqualTo(1);
     }
 
-    /** Without throttling, bottom-level compactions and disk usage would grow without bound. */
     @Test
-    void debt_upperLevelsAreMuchLargerThanTheBottom_growsWithThem() throws IOException {
-        int runsPerLevel = 6;
-        int entries = 15;
+    void pick_quietStore_keepsHalfAsManyRuns() throws IOException {
         tree.close();
-        tree = new TreeFixture(runsPerLevel, 2);
-        bottomOf(400);
-        List<Double> debts = new ArrayList<>();
-        for (int i = 0; i < 2 * runsPerLevel; i++) {
-            for (int run = 0; run < runsPerLevel; run++) {
-                flush(run * entries, entries);
-            }
-            while (pick() instanceof Plan.Move move && move.target().level() == 1) {
-                step(ManualCompaction.NONE);
-            }
-            debts.add(tree.picker.debt(tree.version));
-        }
-        assertThat(debts.subList(0, 4)).as("not larger yet").containsOnly(0.0);
-        assertThat(debts).isSorted().last(DOUBLE).isGreaterThan(0.5);
-        assertThat(tree.version.level(1)).as("no more than usual").hasSize(2 * runsPerLevel);
+        tree = new TreeFixture(6, 2);
+        bottomOf(2_000);
+        flushEnds(2_000);
+        flushEnds(2_000);
+        assertThat(pickWhenQuiet()).isEqualTo(new Plan.Nothing());
+        flushEnds(2_000);
+        assertThat(pick()).isEqualTo(new Plan.Nothing());
+        assertThat(levelOf(pickWhenQuiet())).isEqualTo(1);
     }
 
     /** A bulk load is one large run, and a rarely written store has few others. */
     @Test
-    void pick_oneRunIsAsLargeAsManyAndTheBottom_goesThereAtOnce() throws IOException {
+    void pick_oneLargeRun_goesToTheBottomOnceTheStoreIsQuiet() throws IOException {
         bottomOf(200);
-        flush(0, 50);
+        flush(0, 100);
         assertThat(pick()).isEqualTo(new Plan.Nothing());
-        flush(0, 200);
-        assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
+        assertThat(levelOf(pickWhenQuiet())).isEqualTo(Version.BOTTOM);
+    }
+
+    @Test
+    void pick_fewScansOfASmallStore_compactIntoOneRun() throws IOException {
+        bottomOf(20);
+        assertThat(pickAfter(1_000_000)).isEqualTo(new Plan.Nothing());
+        flushEnds(20);
+        assertThat(pickAfter(2)).isEqualTo(new Plan.Nothing());
+        assertThat(levelOf(pickAfter(20))).isEqualTo(Version.BOTTOM);
+    }
+
+    @Test
+    void pick_scansOfALargeStore_compactOnlyOnceTheyOutweighIt() throws IOException {
+        bottomOf(1_000);
+        flushEnds(1_000);
+        assertThat(pickAfter(2_000)).isEqualTo(new Plan.Nothing());
+        assertThat(levelOf(pickAfter(20_000))).isEqualTo(Version.BOTTOM);
+    }
+
+    @Test
+    void runDebt_levelHasMoreThanTwiceItsRuns_growsWithThem() throws IOException {
+        bottomOf(20);
+        List<Double> debts = new ArrayList<>();
+        for (int run = 0; run < 3 * RUNS_PER_LEVEL; run++) {
+            flush(0, 200);
+            debts.add(tree.picker.runDebt(tree.version));
+        }
+        assertThat(debts.subList(0, 2 * RUNS_PER_LEVEL)).containsOnly(0.0);
+        assertThat(debts).isSorted().last(DOUBLE).isGreaterThan(1);
     }
 
     @Test
@@ -169,38 +158,6 @@ final class LevelTriggersTest {
     private PickerInput measured() {
         return tree.input(
                 new long[] {sequence}, 0, false, ManualCompaction.NONE, Long.MAX_VALUE, 0);
-    }
-
-    /** A bulk load must not throttle writers. */
-    @Test
-    void debt_oneRunThatIsMuchLargerThanTheBottom_isNone() throws IOException {
-        bottomOf(20);
-        flush(0, 2_000);
-        assertThat(tree.picker.debt(tree.version)).isZero();
-    }
-
-    @Test
-    void pick_fullLevelWillSoonBeEnoughForTheBottom_waitsForTheRoundUnderWay() throws IOException {
-        beginRoundIntoTheBottom();
-        for (int i = 0; i < 2 * RUNS_PER_LEVEL - 1; i++) {
-            flush(0, 100);
-            assertThat(targetLevel()).as("after %d flushes", i + 1).isEqualTo(Version.BOTTOM);
-        }
-        assertThat(levelOf(tree.picker.pick(tree.version, input(ManualCompaction.NONE, true))))
-                .as("nobody writes any more")
-                .isEqualTo(1);
-        flush(0, 100);
-        assertThat(targetLevel()).as("it has waited long enough").isEqualTo(1);
-    }
-
-    @Test
-    void pick_fullLevelIsFarFromEnoughForTheBottom_doesNotWaitForTheRoundUnderWay()
-            throws IOException {
-        beginRoundIntoTheBottom();
-        flush(0, 10);
-        assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
-        flush(0, 10);
-        assertThat(targetLevel()).isEqualTo(1);
     }
 
     /** Tables that will be compacted are small, so that their space is reclaimed incrementally. */
@@ -263,6 +220,13 @@ final class LevelTriggersTest {
         tree.flush(source(from, count), new long[] {sequence}, 0);
     }
 
+    /** Flushes a small run that overlaps a bottom level of this many entries entirely. */
+    private void flushEnds(int entries) throws IOException {
+        Source source = source(0, 1);
+        source(entries - 1, 1).inOrder().forEach(source::add);
+        tree.flush(source, new long[] {sequence}, 0);
+    }
+
     private Source source(int from, int count) {
         Source source = new Source();
         for (int i = from; i < from + count; i++) {
@@ -274,6 +238,10 @@ final class LevelTriggersTest {
 
     private Plan pick() {
         return tree.picker.pick(tree.version, input(ManualCompaction.NONE, false));
+    }
+
+    private Plan pickWhenQuiet() {
+        return tree.picker.pick(tree.version, input(ManualCompaction.NONE, true));
     }
 
     private Plan step(ManualCompaction backlog) throws IOException {

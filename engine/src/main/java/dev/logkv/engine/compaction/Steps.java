@@ -1,0 +1,149 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.engine.compaction.Plan.TableOfRun;
+import dev.logkv.engine.compaction.Tree.Round;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.SegmentMeta;
+import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Plans the next step of the work that the {@link Picker} has chosen, so that it fits the free disk
+ * space. If no step fits, the plan is {@link Plan.AwaitSpace}.
+ *
+ * <p>The first step of a round marks its source runs, and later steps continue with the same ones.
+ * Runs that are added in the meantime stay above them. A table that overlaps nothing else in its
+ * round moves down unchanged, so entries written in key order are never rewritten.
+ */
+final class Steps {
+
+    private final TreeShape shape;
+    private final ValueSettings values;
+    private final StepSpace space;
+    private final Version version;
+    private final Tree tree;
+    private final PickerInput input;
+
+    Steps(TreeShape shape, ValueSettings values, Version version, PickerInput input) {
+        this.shape = shape;
+        this.values = values;
+        this.space = new StepSpace(shape);
+        this.version = version;
+        this.tree = new Tree(version);
+        this.input = input;
+    }
+
+    /** Returns a step of a round or, if there is no space for that, one that leads to space. */
+    Plan of(Round round) {
+        return within(round).or(this::intoBottom);
+    }
+
+    /**
+     * Returns a step toward one run. Rounds in progress come first, because a round reclaims space
+     * only at its end. A new round takes as many of the oldest runs as there is space for.
+     */
+    Plan intoBottom() {
+        List<Round> rounds = new ArrayList<>(tree.underWay());
+        List<Run> runs = tree.isBottomBusy() ? List.of() : tree.aboveBottom();
+        for (int from = 0; from < runs.size(); from++) {
+            rounds.add(new Round(runs.subList(from, runs.size()), tree.bottomTarget()));
+        }
+        Plan plan = new Plan.Nothing();
+        for (Round round : rounds) {
+            plan = plan.or(() -> within(round));
+        }
+        return plan;
+    }
+
+    /** Returns the next step that a manual compaction needs. */
+    Plan ofBacklog() {
+        ManualCompaction backlog = input.backlog();
+        List<Run> runs = tree.underWay().isEmpty() ? backlog.sourcesIn(tree.upper()) : List.of();
+        TableMeta table = backlog.nextTable(tree, input.nowMillis());
+        return (runs.isEmpty() ? sweep(backlog) : of(new Round(runs, tree.bottomTarget())))
+                .or(
+                        () ->
+                                table != null
+                                        ? toRewrite(table)
+                                        : toEmpty(backlog.dueSegments(version, input.freeBytes())));
+    }
+
+    /** Returns the rewrite of a table in the bottom level. */
+    Plan toRewrite(TableMeta table) {
+        long bottom = tree.bottomTarget().run();
+        return rewrite(bottom, table, sparseSegments()).or(() -> rewrite(bottom, table, Set.of()));
+    }
+
+    /** Returns the rewrite of the table with the most value bytes in some segments, if any. */
+    Plan toEmpty(List<SegmentMeta> segments) {
+        Set<Long> emptied = Relocation.idsOf(segments);
+        Plan plan = new Plan.Nothing();
+        long most = 0;
+        for (Run run : tree.runs()) {
+            for (TableMeta table : run.tables()) {
+                long bytes = Relocation.bytesIn(emptied, table);
+                if (bytes > most) {
+                    most = bytes;
+                    plan = rewrite(run.id(), table, emptied);
+                }
+            }
+        }
+        return plan;
+    }
+
+    /**
+     * Returns the next step of a round. If space is lacking only for value relocation, the step
+     * runs without it. It may still discover that all values of a segment are dead.
+     */
+    private Plan within(Round round) {
+        List<Run> runs = tree.runsOf(round);
+        List<TableOfRun> moving = new ArrayList<>();
+        for (Run source : round.sources()) {
+            for (TableMeta table : source.tables()) {
+                if (table.liveBytes() >= shape.smallBytes()
+                        && !(round.endsInBottom() && table.properties().rangeDeletions() > 0)
+                        && runs.stream().filter(run -> run.overlaps(table)).count() == 1) {
+                    moving.add(new TableOfRun(source.id(), table.number()));
+                }
+            }
+        }
+        if (!moving.isEmpty()) {
+            return new Plan.Move(round.sourceIds(), moving, round.target());
+        }
+        boolean hasBegun = tree.underWay().contains(round);
+        Set<Long> none = Set.of();
+        for (Set<Long> leaving : List.of(round.endsInBottom() ? sparseSegments() : none, none)) {
+            long needed = hasBegun ? space.ofStep(runs, leaving) : space.ofRound(runs, leaving);
+            if (needed <= input.freeBytes()) {
+                return new Plan.Merge(
+                        round.sourceIds(), round.target(), tree.hasNothingBelow(round), leaving);
+            }
+        }
+        return new Plan.AwaitSpace();
+    }
+
+    private Plan sweep(ManualCompaction backlog) {
+        RangeCompaction range = backlog.range();
+        Plan.Sweep sweep = range == null ? null : range.next(version);
+        if (sweep == null) {
+            return new Plan.Nothing();
+        }
+        return space.bytesOf(tree.find(sweep.table())) < input.freeBytes()
+                ? sweep
+                : new Plan.AwaitSpace();
+    }
+
+    private Plan rewrite(long run, TableMeta table, Set<Long> emptied) {
+        Set<Long> leaving = Relocation.some(emptied, table, space.plenty() / Relocation.SPACE_PART);
+        return space.bytesOf(table) + Relocation.bytesIn(leaving, table) < input.freeBytes()
+                ? new Plan.Rewrite(new TableOfRun(run, table.number()), leaving)
+                : new Plan.AwaitSpace();
+    }
+
+    private Set<Long> sparseSegments() {
+        return Relocation.inPassing(version, values, input.freeBytes());
+    }
+}
