@@ -60,7 +60,7 @@ public final class Schemas {
 
     /**
      * Returns whether a codec is known to decode a value that equals the encoded one. A function of
-     * the program may round or normalize, and so do decimal keys.
+     * the program may round or normalize, and so do decimal keys. Sets and maps lose their order.
      */
     public static boolean isLossless(Codec<?> codec) {
         var schemas = new Schemas();
@@ -73,7 +73,10 @@ public final class Schemas {
     }
 
     private Schema describe(Codec<?> codec) {
-        mayConvert |= codec == Scalars.DECIMAL_KEY;
+        mayConvert |=
+                codec == Scalars.DECIMAL_KEY
+                        || (codec instanceof CollectionCodec<?> collection
+                                && !collection.kind().equals(Schema.LIST));
         if (codec instanceof MappedCodec<?, ?> mapped) {
             mayConvert |= !mapped.isEnum();
             return describe(mapped.stored());

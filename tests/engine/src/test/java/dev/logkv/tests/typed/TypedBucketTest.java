@@ -39,6 +39,7 @@ import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -117,6 +118,17 @@ class TypedBucketTest {
         words.put(1, "Ada");
 
         assertThat(words.query(byValue).equalTo("ada").keys()).containsExactly(1);
+    }
+
+    @Test
+    void put_aSetInAnotherOrderThanTheStoredOne_indexesWhatIsStored() {
+        Index<Set<String>, String> joined =
+                Index.of("joined", KeyCodec.ofString(), tags -> String.join(",", tags));
+        var sets = db.bucket("sets", Users.KEYS, Codec.ofSet(Codec.ofString()), List.of(joined));
+
+        sets.put(1, new LinkedHashSet<>(List.of("b", "a")));
+
+        assertThat(sets.query(joined).equalTo("a,b").keys()).containsExactly(1);
     }
 
     @Test
