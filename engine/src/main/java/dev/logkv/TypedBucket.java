@@ -146,7 +146,8 @@ public interface TypedBucket<K, V> {
      *
      * <p>These writes are applied when the batch's callback has returned, after its writes of
      * bytes. The whole batch is then committed as a transaction, and {@link LogKV#write} throws any
-     * {@link DuplicateKey}.
+     * {@link DuplicateKey}. Like any transaction, it ignores {@link Batch#useDeletionReserve} and
+     * {@link Batch#deferThrottling}.
      */
     TypedBucket<K, V> in(Batch batch);
 

@@ -448,8 +448,9 @@ final class BucketIndexes {
     private void publish(List<Live> indexes) {
         Set<String> undeclared = rows().keySet();
         indexes.forEach(live -> undeclared.remove(live.name()));
+        var next = new Layout(indexes, !undeclared.isEmpty()); // first, since memory may run out
         long stamp = direct.writeLock();
-        layout = new Layout(indexes, !undeclared.isEmpty());
+        layout = next;
         direct.unlockWrite(stamp);
     }
 

@@ -138,8 +138,13 @@ final class Upkeep {
     /** Deletes a range of records. If there are indexes, it must be the range of all records. */
     void deleteRange(Range range) {
         transaction.deleteRange(bucket.writable(), range);
-        for (Live live : indexes) {
-            transaction.deleteRange(bucket.entries(), Range.prefix(live.prefix()));
+        try {
+            for (Live live : indexes) {
+                transaction.deleteRange(bucket.entries(), Range.prefix(live.prefix()));
+            }
+        } catch (RuntimeException | Error e) {
+            transaction.close(); // as in replace
+            throw e;
         }
     }
 
