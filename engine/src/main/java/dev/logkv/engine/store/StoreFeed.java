@@ -167,10 +167,10 @@ final class StoreFeed implements ChangeFeed {
             }
             FeedReader.Found found = ahead.peek();
             ChangeBatch batch = null;
-if (found != null) {
-// Before the feed moves, since memory may run out.
-batch = select(found.batch());
-note(found);
+            if (found != null) {
+                // Before the feed moves, since memory may run out.
+                batch = select(found.batch());
+                note(found);
                 ahead.remove();
             }
             point = found == null ? reader.point() : found.end();
@@ -190,14 +190,19 @@ note(found);
             passed.add(found.end().log());
         }
         if (!found.created().isEmpty()) {
-            pending = Stream.concat(pending.stream(), found.created().stream()).filter(name -> selected == null || selected.contains(name)).toList();
+            pending =
+                    Stream.concat(pending.stream(), found.created().stream())
+                            .filter(name -> selected == null || selected.contains(name))
+                            .toList();
         }
     }
 
     /** Returns the part of a batch that concerns the selected buckets, or null if none does. */
     private @Nullable ChangeBatch select(@Nullable ChangeBatch batch) {
-Set<String> buckets = selected;
-if (batch == null || buckets == null) { return batch; }
+        Set<String> buckets = selected;
+        if (batch == null || buckets == null) {
+            return batch;
+        }
         List<Change> changes =
                 batch.changes().stream().filter(each -> buckets.contains(each.bucket())).toList();
         return changes.isEmpty()
