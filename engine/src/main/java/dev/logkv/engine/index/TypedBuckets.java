@@ -15,12 +15,12 @@ import dev.logkv.engine.index.Rows.CodecRow;
 import dev.logkv.engine.index.Rows.IndexRow;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.Schemas;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the typed buckets of a store, and checks and records their codecs. Thread-safe. */
@@ -83,12 +83,10 @@ public final class TypedBuckets {
         if (!host.isForReading()) {
             if (types == null) {
                 Bucket rows = internal(TYPES);
-                Rows.indexes(rows)
-                        .values()
-                        .forEach(row -> lastId.accumulateAndGet(row.id(), Math::max));
+                readIds(rows);
                 types = rows;
             }
-            if (host.db().findBucket(name) == null) { // an older release may have dropped it
+            if (host.db().findBucket(name) == null) { // a drop may have left its rows
                 host.write(batch -> forget(batch, name));
             }
         }
@@ -99,6 +97,20 @@ public final class TypedBuckets {
                         known != null && known.records() == records
                                 ? known
                                 : new BucketIndexes(this, records));
+    }
+
+    /**
+     * Finds the greatest id, and forgets each index whose id another one has, as after an import.
+     */
+    private void readIds(Bucket rows) {
+        var ids = new HashSet<Integer>();
+        Map<List<Object>, IndexRow> clashing = Rows.indexes(rows);
+        clashing.values().removeIf(row -> ids.add(row.id()));
+        ids.forEach(id -> lastId.accumulateAndGet(id, Math::max));
+        host.write(
+                batch ->
+                        clashing.keySet()
+                                .forEach(names -> batch.delete(rows, Rows.KEYS.encode(names))));
     }
 
     private Bucket internal(String name) {
@@ -146,10 +158,7 @@ public final class TypedBuckets {
         }
     }
 
-    /**
-     * Revokes the tokens of a bucket's indexes, before a write bypasses them. For an internal
-     * bucket, it revokes those of all indexes.
-     */
+    /** Revokes the tokens of a bucket's indexes, before a write bypasses them. */
     public void revoke(String name) {
         Bucket stored = host.db().findBucket(TYPES);
         long token = stored == null ? Host.NO_TOKEN : host.token();
@@ -157,8 +166,7 @@ public final class TypedBuckets {
             return;
         }
         Bucket rows = host.unguarded(stored);
-        Map<List<Object>, IndexRow> trusted =
-                isInternal(name) ? Rows.indexes(rows) : Rows.indexes(rows, name);
+        Map<List<Object>, IndexRow> trusted = Rows.indexes(rows, name);
         trusted.values().removeIf(row -> !row.hasToken(token));
         host.write(
                 batch -> {
@@ -182,27 +190,31 @@ public final class TypedBuckets {
     }
 
     /**
-     * Drops a bucket with its codecs and indexes.
+     * Drops a bucket, and then its codecs and indexes. These need a batch of their own, because the
+     * consumers of feeds expect a drop to be alone in its batch.
      *
-     * @param drop drops it in one batch with the operations that it receives, if it exists
+     * @param drop drops the bucket itself, and returns whether it existed
      */
-    public synchronized boolean drop(String name, Predicate<Consumer<Batch>> drop) {
-        Consumer<Batch> forget = batch -> forget(batch, name);
-        BucketIndexes bucket = open.get(name);
-        if (bucket == null) {
-            return drop.test(forget);
+    public synchronized boolean drop(String name, BooleanSupplier drop) {
+        if (host.isForReading() || isInternal(name)) {
+            return drop.getAsBoolean();
         }
-        synchronized (bucket) {
-            boolean existed = drop.test(forget);
-            bucket.dropped();
-            open.remove(name);
+        BucketIndexes bucket = open.get(name);
+        synchronized (bucket == null ? this : bucket) {
+            revoke(name); // a crash may leave the indexes to a new bucket of this name
+            boolean existed = drop.getAsBoolean();
+            if (bucket != null) {
+                bucket.dropped();
+                open.remove(name);
+            }
+            host.write(batch -> forget(batch, name));
             return existed;
         }
     }
 
     private void forget(Batch batch, String name) {
         Bucket stored = host.db().findBucket(TYPES);
-        if (stored == null || isInternal(name)) {
+        if (stored == null) {
             return;
         }
         Bucket rows = host.unguarded(stored);

@@ -1,6 +1,5 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.Batch;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -24,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,8 +182,7 @@ final class Catalog {
         return created;
     }
 
-    /** Drops a bucket, in one batch with further operations, and returns whether it existed. */
-    synchronized boolean drop(String name, Consumer<Batch> further) {
+    synchronized boolean drop(String name) {
         StoreBucket bucket = find(name);
         if (bucket == null) {
             return false;
@@ -204,7 +201,6 @@ final class Catalog {
                 Mutation.NO_VALUE,
                 Mutation.NO_VALUE,
                 Operation.NEVER);
-        further.accept(batch);
         // Reject writers first: data written after the drop would be unreachable.
         bucket.dropping(true);
         try {

@@ -110,7 +110,7 @@ final class Store extends StoreBucket implements LogKV {
         if (bucket != null && TypedBuckets.isInternal(name)) {
             bucket.checkWritable();
         }
-        return types.buckets().drop(name, further -> catalog.drop(name, further));
+        return types.buckets().drop(name, () -> catalog.drop(name));
     }
 
     @Override

@@ -41,8 +41,25 @@ final class StoreTypes implements Host {
 
     /** Called before the first write through a bucket's ordinary handle. */
     void beforeFirstWrite(String bucket) {
-        if (!isForReading() && db.findBucket(TypedBuckets.TYPES) != null) {
+        if (isForReading() || db.findBucket(TypedBuckets.TYPES) == null) {
+            return;
+        }
+        if (TypedBuckets.isInternal(bucket)) {
+            deleteToken(); // the write may store a row that has it
+        } else {
             CacheOnly.suspend(() -> buckets.revoke(bucket));
+        }
+    }
+
+    private synchronized void deleteToken() {
+        if (token() != NO_TOKEN) {
+            parts.health().checkWritable();
+            token = new Token(NO_TOKEN, -1); // read again if the deletion fails
+            call(
+                    () -> {
+                        TokenFile.delete(parts.directory());
+                        return NO_TOKEN;
+                    });
         }
     }
 

@@ -40,4 +40,10 @@ public final class TokenFile {
         directory.sync();
         return token;
     }
+
+    /** Deletes the token durably. */
+    public static void delete(Directory directory) throws IOException {
+        directory.deleteIfPresent(NAME);
+        directory.sync();
+    }
 }

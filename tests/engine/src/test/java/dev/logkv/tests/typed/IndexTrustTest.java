@@ -6,15 +6,21 @@ import static dev.logkv.tests.typed.Users.BY_TAG;
 import static dev.logkv.tests.typed.Users.KEYS;
 import static dev.logkv.tests.typed.Users.VALUES;
 import static dev.logkv.tests.typed.Users.user;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Backup;
 import dev.logkv.Bucket;
+import dev.logkv.Change;
+import dev.logkv.ChangeFeed;
+import dev.logkv.Cursor;
 import dev.logkv.DuplicateKey;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
 import dev.logkv.Expiry;
+import dev.logkv.FeedStart;
 import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
@@ -325,6 +331,60 @@ class IndexTrustTest {
         assertThatIllegalStateException().isThrownBy(() -> users.get(BY_EMAIL, "u1"));
         assertThat(db.bucket("users", KeyCodec.ofString(), VALUES, ALL).query(BY_EMAIL).count())
                 .isZero();
+    }
+
+    @Test
+    void dropBucket_revokesItsIndexes_andIsThenAloneInItsBatch() {
+        try (ChangeFeed feed = db.changes(FeedStart.now())) {
+            db.dropBucket("users");
+            db.sync();
+
+            assertThat(requireNonNull(feed.next()).changes())
+                    .as("the revoked rows of the indexes")
+                    .hasSize(ALL.size())
+                    .allMatch(change -> change instanceof Change.Put);
+            assertThat(requireNonNull(feed.next()).changes())
+                    .containsExactly(new Change.DropBucket("users"));
+        }
+    }
+
+    @Test
+    void rows_importedFromAnEarlierState_areNotTrusted() {
+        List<Entry> rows = entriesOf(".types");
+        reopen();
+        db.bucket("users").put(KEY, OTHER);
+
+        rows.forEach(row -> db.bucket(".types").put(row.key(), row.value()));
+
+        openUsers();
+    }
+
+    @Test
+    void rows_importedWithTheIdsOfOtherIndexes_doNotDeleteTheirEntries() {
+        List<Entry> rows = entriesOf(".types");
+        reopen();
+        for (Entry row : rows) {
+            byte[] key = row.key().clone();
+            key[0] = 'v';
+            db.bucket(".types").put(key, row.value());
+        }
+        db.bucket("vsers");
+        openUsers();
+
+        var other = db.bucket("vsers", KEYS, VALUES, ALL);
+
+        assertThat(other.verifyIndexes()).isEmpty();
+        assertThat(users.verifyIndexes()).isEmpty();
+    }
+
+    private List<Entry> entriesOf(String bucket) {
+        var entries = new ArrayList<Entry>();
+        try (Cursor cursor = db.bucket(bucket).scan(Range.all())) {
+            while (cursor.next()) {
+                entries.add(new Entry(cursor.key(), cursor.value(), null));
+            }
+        }
+        return entries;
     }
 
     @Test
