@@ -92,7 +92,8 @@ public interface Query<Q, K, V> {
      * Selects the records that follow a {@linkplain #page page}, in the direction of the query.
      *
      * @param position the {@link Page#next} of a query with the same order, or null for the start
-     * @throws IllegalArgumentException if the position is malformed
+     * @throws IllegalArgumentException if the position is malformed, or belongs to another bucket
+     *     or index
      */
     Query<Q, K, V> after(@Nullable String position);
 
@@ -120,6 +121,7 @@ public interface Query<Q, K, V> {
      * the writes before it; to see one state throughout, query {@link TypedBucket#in(Snapshot)}.
      *
      * @param size the maximum number of records, at least 1
+     * @throws IllegalStateException if the query has a {@link #limit}
      */
     Page<K, V> page(int size);
 

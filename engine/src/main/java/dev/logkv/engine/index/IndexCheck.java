@@ -77,7 +77,7 @@ final class IndexCheck {
             var value = new Upkeep.Value(records.value());
             for (int i = 0; i < all.size(); i++) {
                 Declared declared = all.get(i).declared();
-                for (byte[] term : value.terms(declared)) {
+                for (byte[] term : value.termsOfRecord(declared, key)) {
                     byte[] entryKey = declared.entryKey(all.get(i).prefix(), term, key);
                     sums.get(i).add(entryKey, declared.entryValue(key), records.expiry());
                 }

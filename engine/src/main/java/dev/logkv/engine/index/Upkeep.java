@@ -59,6 +59,16 @@ final class Upkeep {
             }
             return index.terms(decoded);
         }
+
+        /** Like {@link #terms}, for a record that the caller does not know: a failure names it. */
+        List<byte[]> termsOfRecord(Declared index, byte[] key) {
+            try {
+                return terms(index);
+            } catch (RuntimeException e) {
+                throw new IllegalStateException(
+                        "%s cannot take the record %s: %s".formatted(index, index.show(key), e), e);
+            }
+        }
     }
 
     private final BucketIndexes bucket;
@@ -127,7 +137,7 @@ final class Upkeep {
         long bytes = 0;
         var stored = new Value(value);
         for (Live live : indexes) {
-            for (byte[] term : stored.terms(live.declared())) {
+            for (byte[] term : stored.termsOfRecord(live.declared(), key)) {
                 write(bucket.entries(), claim(live, term, key), expiry);
                 bytes += term.length + key.length;
             }

@@ -10,6 +10,8 @@ import dev.logkv.TypedEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
@@ -135,12 +137,32 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public Query<Q, K, V> after(@Nullable String text) {
-        try {
-            byte[] decoded = text == null ? null : Base64.getUrlDecoder().decode(text);
-            return new ViewQuery<>(view, codec, index, range, decoded);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + text + "' is not the position of a page", e);
+        if (text == null) {
+            return new ViewQuery<>(view, codec, index, range, null);
         }
+        String problem = "'" + text + "' is not the position of a page of this bucket and index";
+        String tag = tag();
+        if (!text.startsWith(tag)) {
+            throw new IllegalArgumentException(problem);
+        }
+        try {
+            return new ViewQuery<>(
+                    view,
+                    codec,
+                    index,
+                    range,
+                    Base64.getUrlDecoder().decode(text.substring(tag.length())));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+    }
+
+    /**
+     * Returns the start of this query's positions, which tells them from those of another order.
+     */
+    private String tag() {
+        int hash = List.of(view.name(), index == null ? "" : index.name()).hashCode();
+        return HexFormat.of().toHexDigits(hash);
     }
 
     private Range range() {
@@ -213,13 +235,20 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         if (size < 1) {
             throw new IllegalArgumentException("page size is " + size + "; must be at least 1");
         }
+        if (range.limit() != Long.MAX_VALUE) {
+            throw new IllegalStateException(
+                    "a query with a limit has no pages, since a position does not count records");
+        }
         var entries = new ArrayList<TypedEntry<K, V>>();
         try (Scan<K, V> scan = open(view)) {
             while (scan.next()) {
                 entries.add(scan.entry());
                 if (entries.size() == size) {
                     String next =
-                            Base64.getUrlEncoder().withoutPadding().encodeToString(scan.position());
+                            tag()
+                                    + Base64.getUrlEncoder()
+                                            .withoutPadding()
+                                            .encodeToString(scan.position());
                     return new Page<>(entries, scan.next() ? next : null);
                 }
             }

@@ -32,11 +32,11 @@ public final class StarvationGuard {
     /** The current turn, or null. */
     private volatile @Nullable Turn turn;
 
-/** The number of turns so far. */
-private volatile long turns;
+    /** The number of turns so far. */
+    private volatile long turns;
 
-/** Completes when the last thread that has asked for a turn gets it. Guarded by this. */
-private @Nullable CompletableFuture<@Nullable Void> lastInLine;
+    /** Completes when the last thread that has asked for a turn gets it. Guarded by this. */
+    private @Nullable CompletableFuture<@Nullable Void> lastInLine;
 
     public StarvationGuard(Scheduler scheduler, Measures measures) {
         this.scheduler = scheduler;
@@ -103,34 +103,42 @@ private @Nullable CompletableFuture<@Nullable Void> lastInLine;
     }
 
     /**
-     * Waits until no other transaction has priority, and begins a turn. Callers stand in line, and only the first watches the current turn. Otherwise the end of each turn would wake all of them.
+     * Waits until no other transaction has priority, and begins a turn. Callers stand in line, and
+     * only the first watches the current turn. Otherwise the end of each turn would wake all of
+     * them.
      *
      * @param reads the read set of the last attempt, which must not be modified afterwards
      */
     public Turn begin(ReadSet reads) {
- CompletableFuture<@Nullable Void> served = new CompletableFuture<>();
- CompletableFuture<@Nullable Void> ahead;
- synchronized (this) { ahead = lastInLine; lastInLine = served; }
- try {
-   // The line may be long. If it stops moving, a thread in it has been lost.
-   long seen = -1;
-   while (ahead != null && seen != turns && !ahead.isDone()) {
-     seen = turns;
-     scheduler.await(ahead, 2 * MILLIS_MAX_IN_ALL);
-   }
-   return take(reads);
- } finally { served.complete(null); }
-}
+        CompletableFuture<@Nullable Void> served = new CompletableFuture<>();
+        CompletableFuture<@Nullable Void> ahead;
+        synchronized (this) {
+            ahead = lastInLine;
+            lastInLine = served;
+        }
+        try {
+            // The line may be long. If it stops moving, a thread in it has been lost.
+            long seen = -1;
+            while (ahead != null && seen != turns && !ahead.isDone()) {
+                seen = turns;
+                scheduler.await(ahead, 2 * MILLIS_MAX_IN_ALL);
+            }
+            return take(reads);
+        } finally {
+            served.complete(null);
+        }
+    }
 
-@SuppressWarnings("NonAtomicVolatileUpdate") // under the monitor
-private Turn take(ReadSet reads) { while (true) {
+    @SuppressWarnings("NonAtomicVolatileUpdate") // under the monitor
+    private Turn take(ReadSet reads) {
+        while (true) {
             Turn present;
             synchronized (this) {
                 present = turn;
                 if (present == null || present.isOver()) {
                     Turn own = new Turn(reads);
                     turn = own;
-turns++;
+                    turns++;
                     return own;
                 }
             }

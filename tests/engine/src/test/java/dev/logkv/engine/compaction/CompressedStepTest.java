@@ -39,7 +39,7 @@ final class CompressedStepTest {
             long bytes = bytes(tree);
 
             flush(tree, IntStream.of(1, 4_000, 4_001, 12_345));
-settle(tree);
+            settle(tree);
 
             assertThat(compressions.get()).isBetween(3, blocks / 8);
             assertThat(bytes(tree)).isLessThan(bytes + bytes / 50);
@@ -93,7 +93,13 @@ settle(tree);
     }
 
     /** Puts the even keys into the bottom level, and returns their number of blocks. */
-private int fill(TreeFixture tree) throws IOException { flush(tree, IntStream.range(0, KEYS).map(i -> 2 * i)); int blocks = compressions.get(); settle(tree); compressions.set(0); return blocks; }
+    private int fill(TreeFixture tree) throws IOException {
+        flush(tree, IntStream.range(0, KEYS).map(i -> 2 * i));
+        int blocks = compressions.get();
+        settle(tree);
+        compressions.set(0);
+        return blocks;
+    }
 
     private void settle(TreeFixture tree) throws IOException {
         var _ = tree.compact(ManualCompaction.of(tree.version), new long[] {sequence}, 0, () -> {});

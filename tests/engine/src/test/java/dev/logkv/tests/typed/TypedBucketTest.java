@@ -239,6 +239,9 @@ class TypedBucketTest {
         assertThat(keys).containsExactly(5, 4, 3, 2, 1, 0);
         assertThat(pages).isEqualTo(3);
         assertThatIllegalArgumentException().isThrownBy(() -> query.after("?"));
+        String ofKeys = users.query().page(1).next();
+        assertThatIllegalArgumentException().isThrownBy(() -> query.after(ofKeys));
+        assertThatIllegalStateException().isThrownBy(() -> query.limit(3).page(2));
     }
 
     @Test
