@@ -141,7 +141,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         long began = scheduler.millis();
         try {
             scheduler.checkMemory();
-            if (unreported instanceof Throwable failure) {
+            Throwable failure = unreported;
+            if (failure != null) {
                 describe(failure);
             }
             closeUnclosed();

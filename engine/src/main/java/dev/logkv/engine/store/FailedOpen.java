@@ -72,13 +72,12 @@ final class FailedOpen implements Scheduler.Step {
     }
 
     private synchronized boolean release() throws IOException {
-        if (parts instanceof StoreParts opened) {
+        if (parts != null) {
             if (closer == null) {
-                closer = new StoreCloser(opened, reader, () -> {});
+                closer = new StoreCloser(parts, reader, () -> {});
             }
             closer.close(false);
-        } else if (directory instanceof Directory opened) {
-            opened.close();
+        } else if (directory != null) { directory.close();
         }
         return true;
     }

@@ -48,6 +48,7 @@ public record CollectionCodec<T>(
                 bytes -> Collections.unmodifiableSet(new LinkedHashSet<>(list.decode(bytes))));
     }
 
+    @SuppressWarnings("NullAway") // it infers entries without nulls for the lambda
     static Codec<?> ofMap(Frame key, Frame value) {
         return new CollectionCodec<Map<@Nullable Object, @Nullable Object>>(
                 Schema.MAP,

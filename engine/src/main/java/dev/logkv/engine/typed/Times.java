@@ -33,6 +33,7 @@ public final class Times {
                     (target, value) -> target.putLong(value.toNanoOfDay()),
                     source -> LocalTime.ofNanoOfDay(source.getLong()));
 
+    @SuppressWarnings("JavaLocalDateTimeGetNano") // the seconds are those of the epoch
     public static final KeyCodec<LocalDateTime> DATE_TIME =
             fixed(
                     "a date and time",

@@ -24,6 +24,7 @@ public final class ActiveMemtable {
 
     private static final String INTERRUPTED = "an error interrupted a write to the log";
 
+    @SuppressWarnings("UnnecessaryLambda") // linked in advance, since linking needs memory
     private static final Runnable NOTHING = () -> {};
 
     private final Log log;

@@ -146,8 +146,8 @@ public final class GroupCommit implements Task {
     }
 
     private long submitAndAwait(Mutation mutation) {
-        if (mutation instanceof Commit commit
-                && commit.accepted() instanceof Invitation invitation) {
+        Invitation invitation = mutation instanceof Commit commit ? commit.accepted() : null;
+if (invitation != null) {
             PendingWrite write = new PendingWrite(mutation);
             if (invitation.accept(write)) {
                 return await(write);
