@@ -1,53 +1,82 @@
 package dev.logkv.engine.codec;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * In-memory checksums of the small pieces of a mapped range that has one stored checksum. Once the
  * range has matched that checksum, a reader can verify a few of its bytes without reading the rest.
- * Immutable.
+ * Pieces are aligned in the mapping, so the first and the last may be short.
+ *
+ * <p>Thread-safe: racing threads record the same sums, and a sum that is not yet visible only looks
+ * like a mismatch.
  */
 public final class PieceSums {
 
-    /** Returned by {@link #verify} if a piece does not match its sum. */
-    public static final long CHANGED = -1;
+    /** By default, the sums take 1/64 of the range, and a piece is four cache lines. */
+    public static final int PIECE_BITS = 8;
 
-    /** The sums take 1/64 of the range, and a piece takes a few cache lines to verify. */
-    public static final int PIECE_BYTES = 256;
+    public static final int PIECE_BYTES = 1 << PIECE_BITS;
+
+    /** The size of a scratch array, and the alignment of the chunks that are copied to it. */
+    private static final int CHUNK_BYTES = 2 << 10;
+
+    /**
+     * Arrays for {@link #matches}, striped by thread; a new one would be outside the CPU cache.
+     * They are not locked. If two threads use one at once, a sum mismatches, and that thread makes
+     * its own copy.
+     */
+    private static final byte[][] SCRATCH = new byte[64][CHUNK_BYTES];
 
     private final MemorySegment bytes;
     private final long from;
     private final long to;
+    private final int pieceBits;
     private final int[] sums;
-    private final int checksum;
 
-    /** Reads a range once, so the sums and the {@link #checksum} describe the same bytes. */
+    /** The index in {@link #sums} of the first piece. */
+    private final int first;
+
+    /** Creates the sums of a range, which are not yet {@linkplain #record recorded}. */
     public PieceSums(MemorySegment bytes, long from, long to) {
+        this(bytes, from, to, PIECE_BITS, new int[count(from, to, PIECE_BITS)], 0);
+    }
+
+    /** Creates a view of the sums that a shared array has from an index on. */
+    public PieceSums(
+            MemorySegment bytes, long from, long to, int pieceBits, int[] sums, int first) {
         this.bytes = bytes;
         this.from = from;
         this.to = to;
-        this.sums = new int[Math.toIntExact(Math.ceilDiv(to - from, PIECE_BYTES))];
+        this.pieceBits = pieceBits;
+        this.sums = sums;
+        this.first = first;
+    }
+
+    /**
+     * Reads the range once, and records the sums if the same bytes have the stored checksum.
+     *
+     * @param isStored tests the CRC32C of the range
+     * @return the result of that test
+     */
+    public boolean record(IntPredicate isStored) {
+        int[] found = new int[count(from, to, pieceBits)];
         CRC32C whole = new CRC32C();
-        byte[] piece = new byte[PIECE_BYTES];
-        for (int i = 0; i < sums.length; i++) {
-            sums[i] = sumOf(i, piece);
-            whole.update(piece, 0, lengthOf(i));
+        for (long start = from; start < to; start = endOfChunk(start)) {
+            byte[] chunk = Bytes.copy(bytes, start, (int) (endOfChunk(start) - start));
+            whole.update(chunk, 0, chunk.length);
+            for (long at = start; at < start + chunk.length; at = endOf(at)) {
+                found[numberOf(at)] = sumOf(chunk, start, at);
+            }
         }
-        MappedReads.settle();
-        this.checksum = (int) whole.getValue();
-    }
-
-    /** Returns the sum of the whole piece at an index of an array. */
-    public static int sumOf(byte[] bytes, int from) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, PIECE_BYTES);
-        return (int) crc.getValue();
-    }
-
-    /** Returns the CRC32C of the range, which the caller must compare with the stored one. */
-    public int checksum() {
-        return checksum;
+        MappedReads.settle(); // otherwise a read error would look like corruption
+        boolean isIntact = isStored.test((int) whole.getValue());
+        if (isIntact) {
+            System.arraycopy(found, 0, sums, first, found.length);
+        }
+        return isIntact;
     }
 
     /** Returns whether the range contains an offset. */
@@ -56,37 +85,69 @@ public final class PieceSums {
     }
 
     /**
-     * Verifies the pieces that contain some bytes.
+     * Returns whether the pieces that contain some bytes match their sums.
      *
      * @param start within the range
      * @param end may be past the end of the range
-     * @return the end of the last of these pieces, or {@link #CHANGED}
      */
-    public long verify(long start, long end) {
-        byte[] piece = new byte[PIECE_BYTES];
-        int index = (int) ((start - from) / PIECE_BYTES);
-        for (; index < sums.length && startOf(index) < end; index++) {
-            if (sumOf(index, piece) != sums[index]) {
-                MappedReads.settle(); // otherwise a read error would look like corruption
-                return CHANGED;
+    public boolean matches(long start, long end) {
+        byte[] scratch = SCRATCH[(int) Thread.currentThread().threadId() & (SCRATCH.length - 1)];
+        for (long at = start; at < Math.min(end, to); at = endOfChunk(at)) {
+            long stop = Math.min(end, endOfChunk(at));
+            if (!copyAndCompare(startOf(at), endOf(stop - 1), scratch) && copy(at, stop) == null) {
+                return false;
             }
         }
-        return startOf(index);
+        return true;
     }
 
-    private long startOf(int index) {
-        return from + (long) index * PIECE_BYTES;
+    /**
+     * Like {@link #matches}, for a range that is not empty, but returns the verified pieces, which
+     * begin at {@code startOf(start)}, or null if one does not match.
+     */
+    public byte @Nullable [] copy(long start, long end) {
+        byte[] copy = new byte[(int) (endOf(end - 1) - startOf(start))];
+        return copyAndCompare(startOf(start), endOf(end - 1), copy) ? copy : null;
     }
 
-    private int sumOf(int index, byte[] piece) {
-        int length = lengthOf(index);
-        MemorySegment.copy(bytes, Layouts.U8, startOf(index), piece, 0, length);
+    /** Returns the start of the piece that contains an offset. */
+    public long startOf(long offset) {
+        return Math.max(from, offset >> pieceBits << pieceBits);
+    }
+
+    private boolean copyAndCompare(long start, long end, byte[] copy) {
+        int index = first + numberOf(start);
+        int expected = sums[index]; // before the copy, so that their cache misses overlap
+        MemorySegment.copy(bytes, Layouts.U8, start, copy, 0, (int) (end - start));
+        for (long at = start; sumOf(copy, start, at) == expected; expected = sums[++index]) {
+            at = endOf(at);
+            if (at == end) {
+                return true;
+            }
+        }
+        MappedReads.settle(); // otherwise a read error would look like corruption
+        return false;
+    }
+
+    private long endOf(long offset) {
+        return Math.min(to, ((offset >> pieceBits) + 1) << pieceBits);
+    }
+
+    private long endOfChunk(long offset) {
+        return Math.min(to, (offset | (CHUNK_BYTES - 1)) + 1);
+    }
+
+    private int numberOf(long offset) {
+        return (int) ((offset >> pieceBits) - (from >> pieceBits));
+    }
+
+    private int sumOf(byte[] copy, long copyStart, long piece) {
         CRC32C crc = new CRC32C();
-        crc.update(piece, 0, length);
+        crc.update(copy, (int) (piece - copyStart), (int) (endOf(piece) - piece));
         return (int) crc.getValue();
     }
 
-    private int lengthOf(int index) {
-        return (int) Math.min(PIECE_BYTES, to - startOf(index));
+    private static int count(long from, long to, int pieceBits) {
+        return Math.toIntExact(((to - 1) >> pieceBits) - (from >> pieceBits) + 1);
     }
 }

@@ -7,6 +7,7 @@ import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.table.PointLookup;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.TableMeta;
@@ -144,7 +145,14 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     }
 
     private static long find(Table table, BucketKey key, long snapshot, Operation view) {
-        return table.findVerified(hash(table, key), key.bucket(), key.key(), snapshot, false, view);
+        return table.lookup(true)
+                .find(
+                        hash(table, key),
+                        PointLookup.UNPROBED,
+                        key.bucket(),
+                        key.key(),
+                        snapshot,
+                        view);
     }
 
     private static long hash(Table table, BucketKey key) {

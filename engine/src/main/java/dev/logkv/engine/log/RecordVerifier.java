@@ -142,15 +142,16 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     private boolean isIntact(PieceSums sums, long offset, boolean withValue) {
-        long reached = sums.verify(offset, offset + Operation.HEAD_BYTES_MAX);
-        if (reached == PieceSums.CHANGED) {
-            return false;
+        // A corrupt header gives a wrong end, but is itself among the verified bytes.
+        long headEnd = offset + Operation.HEAD_BYTES_MAX;
+        if (headEnd > bytes.byteSize() && !sums.matches(offset, headEnd)) {
+            return false; // decoding it could read past the mapping
         }
         long end =
                 withValue
                         ? Operation.endOf(bytes, offset)
                         : new Operation().at(bytes, offset).valueOffset();
-        return end <= reached || sums.verify(reached, end) != PieceSums.CHANGED;
+        return sums.matches(offset, Math.max(end, headEnd));
     }
 
     /**
@@ -181,13 +182,14 @@ public final class RecordVerifier implements LogVerifier {
 
     private boolean matches(long record, long end, boolean needsAll) {
         long from = record + RecordFormat.LENGTH;
-        PieceSums sums =
-                needsAll || end - from < LONG_BYTES ? null : new PieceSums(bytes, from, end);
-        int crc = sums == null ? StoredChecksum.of(bytes, from, end - from) : sums.checksum();
-        boolean matches =
-                RecordEncoder.checksum(crc, seed, record)
-                        == bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
-        if (matches && sums != null) {
+        int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
+        if (needsAll || end - from < LONG_BYTES) {
+            int crc = StoredChecksum.of(bytes, from, end - from);
+            return RecordEncoder.checksum(crc, seed, record) == stored;
+        }
+        PieceSums sums = new PieceSums(bytes, from, end);
+        boolean matches = sums.record(crc -> RecordEncoder.checksum(crc, seed, record) == stored);
+        if (matches) {
             keep(sums, from, end);
         }
         return matches;

@@ -216,28 +216,21 @@ public final class Memtable implements AutoCloseable {
      * Prefetches what {@link #find} will read for several keys, so that their cache misses overlap.
      * It compares only hash tags, so it may prefetch a different key's entry.
      *
-     * @param hashes the hashes of all keys
-     * @param left the indexes of the keys to look for; those with no matching tag are moved to the
-     *     front
-     * @param count the number of indexes in {@code left}
-     * @return the number of keys with no matching tag
+     * @param count the number of hashes
      */
-    public int touch(long[] hashes, int[] left, int count) {
+    public void touch(long[] hashes, int count) {
         MemorySegment slots = this.slots;
         long slotCount = slots.byteSize() / MemtableLayout.SLOT_BYTES;
         long sum = 0;
         for (int i = 0; i < count; i++) {
-            long home = MemtableLayout.home(MemtableLayout.tag(hashes[left[i]]), slotCount);
+            long home = MemtableLayout.home(MemtableLayout.tag(hashes[i]), slotCount);
             sum += MemtableLayout.get(slots, home);
         }
         int[] found = new int[count];
-        int kept = 0;
         int here = 0;
         for (int i = 0; i < count; i++) {
-            long link = newestLink(slots, slotCount, MemtableLayout.tag(hashes[left[i]]));
-            if (link == 0) {
-                left[kept++] = left[i];
-            } else {
+            long link = newestLink(slots, slotCount, MemtableLayout.tag(hashes[i]));
+            if (link != 0) {
                 found[here++] = (int) (link - 1);
             }
         }
@@ -247,7 +240,6 @@ public final class Memtable implements AutoCloseable {
         }
         new EntryTable(log, entries, null).touch(found, 0, here);
         ReadSink.take(sum);
-        return kept;
     }
 
     /** Returns the link to the newest entry with a tag, or 0 if there is none. */

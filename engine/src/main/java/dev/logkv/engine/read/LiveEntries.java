@@ -1,6 +1,5 @@
 package dev.logkv.engine.read;
 
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CoverQuery;
 import dev.logkv.engine.entry.KeyRange;
@@ -315,8 +314,8 @@ final class LiveEntries {
 
     private long lookUp() {
         BucketKey key = BucketKey.of(current);
-        long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
-        Operation found = KeySearch.find(view, hash, key.bucket(), key.key(), visible, verifies);
+        Operation found =
+                new KeySearch(hashSeed, key.bucket(), key.key(), visible, verifies).find(view);
         seekPastKey();
         if (found == null) {
             return INVISIBLE;

@@ -4,7 +4,6 @@ import dev.logkv.Entry;
 import dev.logkv.Range;
 import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
@@ -160,15 +159,11 @@ public final class ReadPath {
 
     private byte @Nullable [] copy(int bucket, byte[] key, long sequence) {
         health.checkReadable();
-        long hash = KeyHash.of(hashSeed, bucket, key);
         int read = reads.begin();
         View view = state.view();
         try {
-            Operation found = find(view, hash, bucket, key, sequence);
-            byte[] value =
-                    found != null && found.isLiveAt(clock.millis())
-                            ? copyOfValue(found, view)
-                            : null;
+            Operation found = find(view, bucket, key, sequence);
+            byte[] value = found != null && isLive(found) ? copyOfValue(found, view) : null;
             settle(view);
             return value;
         } catch (RuntimeException | Error e) {
@@ -181,12 +176,11 @@ public final class ReadPath {
     /** Returns the entry that a key had at a sequence number, or null. */
     public @Nullable Entry entry(int bucket, byte[] key, long sequence) {
         health.checkReadable();
-        long hash = KeyHash.of(hashSeed, bucket, key);
         View view = state.pin();
         try {
-            Operation found = find(view, hash, bucket, key, sequence);
+            Operation found = find(view, bucket, key, sequence);
             Entry entry = null;
-            if (found != null && found.isLiveAt(clock.millis())) {
+            if (found != null && isLive(found)) {
                 entry =
                         new Entry(
                                 key.clone(),
@@ -243,17 +237,14 @@ public final class ReadPath {
     private List<byte @Nullable []> copiesFromMemory(
             View view, int bucket, byte[][] keys, long visible, long now) {
         List<byte @Nullable []> values = new ArrayList<>(keys.length);
-        MultiGet ahead = new MultiGet(view, bucket, hashSeed, Math.min(MultiGet.KEYS, keys.length));
         for (int from = 0; from < keys.length; from += MultiGet.KEYS) {
-            int count = Math.min(MultiGet.KEYS, keys.length - from);
-            ahead.search(keys, from, count, verifies);
-            for (int i = 0; i < count; i++) {
-                byte[] key = keys[from + i];
-                Operation found = ahead.find(i, key, visible);
-                if (found == null && !ahead.isAbsent(i)) {
-                    found = KeySearch.find(view, ahead.hash(i), bucket, key, visible, verifies);
-                }
-                values.add(liveValue(found, view, now));
+            KeySearch[] searches = new KeySearch[Math.min(MultiGet.KEYS, keys.length - from)];
+            for (int i = 0; i < searches.length; i++) {
+                searches[i] = new KeySearch(hashSeed, bucket, keys[from + i], visible, verifies);
+            }
+            new MultiGet(searches, verifies).run(view);
+            for (KeySearch search : searches) {
+                values.add(liveValue(search.result(), view, now));
             }
         }
         return values;
@@ -271,8 +262,7 @@ public final class ReadPath {
                     from,
                     Math.min(from + MultiGet.KEYS, keys.length),
                     i -> {
-                        long hash = KeyHash.of(hashSeed, bucket, keys[i]);
-                        Operation found = find(view, hash, bucket, keys[i], visible);
+                        Operation found = find(view, bucket, keys[i], visible);
                         values.set(i, liveValue(found, view, now));
                     });
         }
@@ -320,10 +310,9 @@ public final class ReadPath {
         int measured = gets.next();
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
         long began = measured == 0 ? 0 : System.nanoTime();
-        long hash = KeyHash.of(hashSeed, bucket, key);
         View view = state.pin(); // the function runs once and needs the mapping throughout
         try {
-            Operation found = find(view, hash, bucket, key, sequence);
+            Operation found = find(view, bucket, key, sequence);
             MemorySegment value = null;
             if (found != null && found.isLiveAt(nowMillis)) {
                 value = values(view).value(found, true);
@@ -361,6 +350,11 @@ public final class ReadPath {
         }
     }
 
+    /** Reads the clock only for an entry that expires, because that is a large part of a get. */
+    private boolean isLive(Operation found) {
+        return found.isLiveAt(found.expiryMillis() == Operation.NEVER ? 0 : clock.millis());
+    }
+
     private ValueSegments values(View view) {
         return verifies ? view.values.verifying() : view.values;
     }
@@ -377,8 +371,8 @@ public final class ReadPath {
     }
 
     /** The view is taken before the sequence number, see {@link ReadState}. */
-    private @Nullable Operation find(View view, long hash, int bucket, byte[] key, long sequence) {
-        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies);
+    private @Nullable Operation find(View view, int bucket, byte[] key, long sequence) {
+        return new KeySearch(hashSeed, bucket, key, visible(sequence), verifies).find(view);
     }
 
     /** Returns a cursor over a range as it was at a sequence number. */

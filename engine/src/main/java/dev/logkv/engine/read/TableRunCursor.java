@@ -167,6 +167,9 @@ final class TableRunCursor implements SkippingCursor {
                     (current == null ? table.span() : table.spanAt(current))
                             .clippedTo(BucketKey.later(run.first(opened), from), to);
             if (!isHidden.test(lost)) {
+                if (current != null && current.isWithinBlock()) {
+                    throw cause; // the scan has reached the block, and a barrier would be behind it
+                }
                 barrier = new Barrier(tombstone(reversed ? lastKey(table) : lost.from()), cause);
                 current = null;
                 return true;

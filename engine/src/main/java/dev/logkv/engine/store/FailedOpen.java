@@ -77,7 +77,8 @@ final class FailedOpen implements Scheduler.Step {
                 closer = new StoreCloser(parts, reader, () -> {});
             }
             closer.close(false);
-        } else if (directory != null) { directory.close();
+        } else if (directory != null) {
+            directory.close();
         }
         return true;
     }

@@ -1,35 +1,65 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the entries of one data block at a time, forwards or backwards. {@link TableCursor}
  * chooses the blocks. Not thread-safe.
+ *
+ * <p>Entries are read through a <i>window</i>, which is normally the whole block. In the first
+ * blocks of a verifying scan it is a verified copy of a few entries, and slides along. A search
+ * then reads the unverified mapping, and verifies only the two entries that decide its result.
  */
 final class BlockCursor {
 
     private static final int SEARCH_PARTS = 8;
 
+    /** The entries in the first sliding window. Each has twice as many, up to the maximum. */
+    private static final int WINDOW_ENTRIES_MIN = 8;
+
+    private static final int WINDOW_ENTRIES_MAX = 32;
+
     private final TableContents contents;
     private final Operation operation = new Operation();
     private final Operation probe = new Operation();
 
-    private MemorySegment bytes = MemorySegment.NULL;
-
-    /**
-     * The offset of the block in {@link #bytes}; {@link #offsets} is that of its array of entry
-     * offsets.
-     */
-    private long start;
-
-    private long offsets;
+    private int block;
     private int entries;
 
-    /** The offset of the next entry, when moving forwards. */
+    /** The memory that has the block, at {@link #start}. */
+    private MemorySegment bytes = MemorySegment.NULL;
+
+    private long start;
+
+    /** The memory that has the block's array of entry offsets, at {@link #offsetsStart}. */
+    private MemorySegment offsets = MemorySegment.NULL;
+
+    private long offsetsStart;
+
+    /** The offset in the block at which its entries end. */
+    private int entriesEnd;
+
+    /** Null unless the window slides. */
+    private @Nullable PieceSums pieces;
+
+    /** Has the entries from {@link #windowLow}, inclusive, to {@link #windowHigh}, exclusive. */
+    private MemorySegment window = MemorySegment.NULL;
+
+    /** The offset that the block's start has, or would have, in {@link #window}. */
+    private long windowStart;
+
+    private int windowLow;
+    private int windowHigh;
+    private int windowEntries = WINDOW_ENTRIES_MIN;
+
+    /** The offset in the block of the next entry, when moving forwards. */
     private long next;
 
     /**
@@ -40,7 +70,7 @@ final class BlockCursor {
 
     private int high;
 
-    /** The offset of the current entry. */
+    /** The offset of the current entry in the window, or -1 before the first in this block. */
     private long entry;
 
     /** Depends on every prefetched byte, so that the compiler cannot eliminate those reads. */
@@ -68,9 +98,17 @@ final class BlockCursor {
         enter(block, contents.blocks().readForGet(block));
     }
 
-    /** Like {@link #enterForScan}, through the block cache if it applies to this block. */
+    /** Like {@link #enterForScan}, for a scan that may end soon: it reads no more than a get. */
     void enterCached(int block) {
-        if (contents.blocks().isCacheable(block)) {
+        PieceSums sums = contents.mappedBlocks().pieces(block);
+        if (sums != null) {
+            enter(block, contents.locator().file());
+            long from = offsetsStart;
+            pieces = sums;
+            offsets = copy(sums, from, from + (long) entries * EntryLayout.OFFSET_BYTES);
+            offsetsStart = from - sums.startOf(from);
+            windowHigh = 0;
+        } else if (contents.blocks().isCacheable(block)) {
             enterForGet(block);
         } else {
             contents.loadForScan(block);
@@ -80,13 +118,8 @@ final class BlockCursor {
 
     /** Moves to the {@linkplain LargeEntries stub} of a block. */
     void enterStub(int block) {
-        bytes = contents.largeEntries().stub(block);
-        start = 0;
-        offsets = bytes.byteSize() - EntryLayout.OFFSET_BYTES;
-        entries = 1;
-        next = 0;
-        low = 0;
-        high = 1;
+        MemorySegment stub = contents.largeEntries().stub(block);
+        enter(stub, 0, (int) stub.byteSize() - EntryLayout.OFFSET_BYTES, 1);
     }
 
     private void verifyIfScarce(int block) {
@@ -96,19 +129,34 @@ final class BlockCursor {
     }
 
     private void enter(int block, MemorySegment memory) {
+        this.block = block;
+        BlockIndex index = contents.index();
+        long at = contents.blocks().start(block, memory);
+        enter(memory, at, index.entriesEnd(block), index.entries(block));
+    }
+
+    private void enter(MemorySegment memory, long at, int end, int count) {
         bytes = memory;
-        start = contents.blocks().start(block, memory);
-        offsets = start + contents.index().entriesEnd(block);
-        entries = contents.index().entries(block);
-        next = start;
+        offsets = memory;
+        window = memory;
+        start = at;
+        offsetsStart = at + end;
+        windowStart = at;
+        entriesEnd = end;
+        entries = count;
+        pieces = null;
+        next = 0;
+        entry = -1;
         low = 0;
-        high = entries;
+        windowLow = 0;
+        high = count;
+        windowHigh = count;
     }
 
     /** Skips the entries before a key. */
     void startAt(BucketKey place) {
         low = firstAtOrAfter(place, low, high);
-        next = entryAt(low);
+        next = offset(low);
     }
 
     /** Skips the entries at or after a key. */
@@ -118,7 +166,7 @@ final class BlockCursor {
 
     /** Like {@link #startAt}, with a fast path if the next entry is already at or after the key. */
     void skipTo(BucketKey place) {
-        if (low < high && isBefore(low, place)) {
+        if (low < high && (!isInWindow(low) || isBefore(low, place))) {
             startAt(place);
         }
     }
@@ -127,7 +175,7 @@ final class BlockCursor {
      * Like {@link #endAt}, with a fast path if the last remaining entry is already before the key.
      */
     void skipBackTo(BucketKey place) {
-        if (low < high && !isBefore(high - 1, place)) {
+        if (low < high && (!isInWindow(high - 1) || !isBefore(high - 1, place))) {
             endAt(place);
         }
     }
@@ -137,10 +185,12 @@ final class BlockCursor {
         if (low == high) {
             return false;
         }
+        if (!isInWindow(low)) {
+            slide(low, Math.min(high, low + windowEntries));
+        }
         low++;
-        entry = next;
-        operation.at(bytes, EntryLayout.operation(bytes, entry));
-        next = operation.end();
+        moveTo(next);
+        next = operation.end() - windowStart;
         return true;
     }
 
@@ -149,15 +199,21 @@ final class BlockCursor {
         if (low == high) {
             return false;
         }
-        entry = entryAt(--high);
-        operation.at(bytes, EntryLayout.operation(bytes, entry));
+        if (!isInWindow(high - 1)) {
+            slide(Math.max(low, high - windowEntries), high);
+        }
+        moveTo(offset(--high));
         return true;
     }
 
-    /** Moves to the entry with an index, whatever is left to visit. */
-    void moveTo(int number) {
-        entry = entryAt(number);
-        operation.at(bytes, EntryLayout.operation(bytes, entry));
+    /** Moves to the entry with an index, whatever is left to visit. The window must have it. */
+    void moveToEntry(int number) {
+        moveTo(offset(number));
+    }
+
+    /** Returns whether the cursor has been at an entry of this block. */
+    boolean hasMoved() {
+        return entry >= 0;
     }
 
     Operation operation() {
@@ -165,17 +221,17 @@ final class BlockCursor {
     }
 
     long sequence() {
-        return Varint.readLong(bytes, entry);
+        return Varint.readLong(window, entry);
     }
 
     /** Returns the offset of the current entry within its block. */
     int offset() {
-        return (int) (entry - start);
+        return (int) (entry - windowStart);
     }
 
     /** Returns the bytes of all entries of the current block. */
     MemorySegment allEntries() {
-        return bytes.asSlice(start, offsets - start);
+        return bytes.asSlice(start, entriesEnd);
     }
 
     /** Returns the length of the current entry. */
@@ -183,9 +239,34 @@ final class BlockCursor {
         return operation.end() - entry;
     }
 
-    /** Returns the offset of an entry within the current block. */
+    private void moveTo(long offset) {
+        entry = windowStart + offset;
+        operation.at(window, EntryLayout.operation(window, entry));
+    }
+
+    private boolean isInWindow(int number) {
+        return number >= windowLow && number < windowHigh;
+    }
+
+    private void slide(int from, int to) {
+        PieceSums sums = Objects.requireNonNull(pieces);
+        long first = start + offset(from);
+        window = copy(sums, first, start + offset(to));
+        windowStart = start - sums.startOf(first);
+        windowLow = from;
+        windowHigh = to;
+        windowEntries = Math.min(2 * windowEntries, WINDOW_ENTRIES_MAX);
+    }
+
+    private MemorySegment copy(PieceSums sums, long from, long to) {
+        return MemorySegment.ofArray(contents.mappedBlocks().copy(block, sums, from, to))
+                .asReadOnly();
+    }
+
+    /** Returns the offset in the block of an entry, or of the end of the last. */
     int offset(int number) {
-        return Segments.u16(bytes, offsets + (long) number * EntryLayout.OFFSET_BYTES) & 0xffff;
+        long at = offsetsStart + (long) number * EntryLayout.OFFSET_BYTES;
+        return number == entries ? entriesEnd : Segments.u16(offsets, at) & 0xffff;
     }
 
     /**
@@ -195,6 +276,24 @@ final class BlockCursor {
      * many steps, and the cache misses within a step overlap.
      */
     private int firstAtOrAfter(BucketKey place, int first, int end) {
+        if (pieces == null) {
+            return search(place, first, end);
+        }
+        try {
+            int found = search(place, first, end);
+            long from = start + offset(Math.max(found - 1, 0));
+            long to = start + offset(Math.min(found + 1, entries));
+            if (!contents.mappedBlocks().confirms(block, from, to)) {
+                contents.blocks().checkStored(block); // the sums have been released
+            }
+            return found;
+        } catch (IndexOutOfBoundsException outside) {
+            contents.blocks().checkStored(block); // a corrupt length has led the search there
+            throw outside;
+        }
+    }
+
+    private int search(BucketKey place, int first, int end) {
         int from = first;
         int to = end;
         while (from < to) {
@@ -220,11 +319,9 @@ final class BlockCursor {
     }
 
     private boolean isBefore(int number, BucketKey place) {
-        probe.at(bytes, EntryLayout.operation(bytes, start + offset(number)));
+        MemorySegment memory = isInWindow(number) ? window : bytes;
+        long at = (isInWindow(number) ? windowStart : start) + offset(number);
+        probe.at(memory, EntryLayout.operation(memory, at));
         return place.compareTo(probe) > 0;
-    }
-
-    private long entryAt(int number) {
-        return number == entries ? offsets : start + offset(number);
     }
 }

@@ -124,9 +124,8 @@ final class BlockIndex {
      */
     BlockIndex verifying(TableFooter footer, String name) {
         PieceSums pieces = new PieceSums(bytes, 0, bytes.byteSize());
-        if (pieces.checksum() != footer.indexChecksum()) {
-            throw StoredChecksum.mismatch(
-                    name, offset, "index", footer.indexChecksum(), pieces.checksum());
+        while (!pieces.record(actual -> actual == footer.indexChecksum())) {
+            verifyAll(footer, name); // throws, with both checksums
         }
         return new BlockIndex(new Sums(pieces, name), pages, bytes, footer);
     }
@@ -169,7 +168,7 @@ final class BlockIndex {
 
     private void verifyBytes(long at, int count) {
         load(at, count);
-        if (sums != null && sums.pieces().verify(at, at + count) == PieceSums.CHANGED) {
+        if (sums != null && !sums.pieces().matches(at, at + count)) {
             throw new LogKVException.Corruption(
                     sums.name(), offset, "checksum mismatch in the index");
         }

@@ -5,8 +5,8 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 
 /**
- * Point lookups that know a key's block, but not its offset. They work in any table, and serve
- * where {@link PointLookup} has no shortcut. Thread-safe.
+ * The part of a {@link PointLookup} that knows a key's block, but not its entry. It works in any
+ * table. Thread-safe.
  */
 final class BlockLookup {
     /** Returned instead of a sequence number if the key is not where it was searched. */
@@ -18,18 +18,6 @@ final class BlockLookup {
     BlockLookup(TableContents contents) {
         this.contents = contents;
         this.index = contents.index();
-    }
-
-    /** Like {@link Table#find}, with only the block numbers of the locator's slots. */
-    long findByLocator(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        LocatorProbe probe = new LocatorProbe(contents, hash);
-        for (long place = probe.next(); place != LocatorProbe.END; place = probe.next()) {
-            long found = findFrom(LocatorLayout.block(place), bucket, key, sequenceMax, view);
-            if (found != OTHER_KEY) {
-                return found;
-            }
-        }
-        return Table.ABSENT;
     }
 
     /** Like {@link Table#find}, without the locator. */
@@ -89,6 +77,7 @@ final class BlockLookup {
      *     or {@link #OTHER_KEY} if there are none
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        contents.mappedBlocks().releaseIfScarce();
         index.verifyEntry(block);
         LargeEntries large = contents.largeEntries();
         if (!large.contains(block)) {

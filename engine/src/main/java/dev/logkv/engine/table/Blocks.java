@@ -35,7 +35,7 @@ final class Blocks {
     private static final byte VERIFIED = 2;
 
     /** A larger block has a single entry, and is verified in place. */
-    private static final int COPIED_BYTES_MAX = 64 << 10;
+    static final int COPIED_BYTES_MAX = 64 << 10;
 
     private final CachedFile cache;
     private final MemorySegment file;
@@ -60,7 +60,6 @@ final class Blocks {
             BlockIndex index,
             @Nullable BlockCompressor compressor,
             boolean arePacked,
-            boolean verifiesAlways,
             BooleanSupplier trusted,
             ColdPages cold) {
         this.cache = cache;
@@ -69,7 +68,7 @@ final class Blocks {
         this.name = cache.name();
         this.compressor = compressor;
         this.arePacked = arePacked;
-        this.verifiesAlways = verifiesAlways;
+        this.verifiesAlways = index.isVerifying();
         this.trusted = trusted;
         this.cold = cold;
         this.states = new byte[index.blocks()];
@@ -162,6 +161,14 @@ final class Blocks {
     /** Returns whether {@link #search} can read a block. */
     boolean isPacked(int block) {
         return arePacked && isCompressed(block);
+    }
+
+    /** Verifies the first use of a block of an uncompressed table. */
+    void touchPlain(int block) {
+        if (isCompressed(block)) {
+            throw corruption(block, "needs compressor " + index.compression(block));
+        }
+        touch(block);
     }
 
     private void touch(int block) {

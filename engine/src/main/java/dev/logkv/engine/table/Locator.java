@@ -1,14 +1,15 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
-import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.cache.WarmPages;
 import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.codec.Touches;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The locator of an open table: the hash index that maps a key to its newest entry and also acts as
@@ -21,8 +22,10 @@ final class Locator {
     private static final byte TRUSTED = 1;
     private static final byte VERIFIED = 2;
 
-    private static final int PIECE_BYTES = PieceSums.PIECE_BYTES;
+    /** A piece is one line, because a lookup reads no more. */
+    private static final int PIECE_BITS = 6;
 
+    private final CachedFile cache;
     private final MemorySegment file;
     private final long offset;
     private final long lines;
@@ -32,45 +35,39 @@ final class Locator {
     private final boolean verifiesAlways;
     private final BooleanSupplier trusted;
     private final ColdPages cold;
+    private final WarmPages warm;
+    private final Runnable indexCheck;
 
     /** The state of each page: {@link #UNTOUCHED}, {@link #TRUSTED} or {@link #VERIFIED}. */
     private final byte[] states;
 
-    /**
-     * If reads always verify: the sum of each whole {@linkplain PieceSums piece}, or 0 until its
-     * page has matched its checksum. Null while there is no memory for them.
-     */
-    private volatile int @Nullable [] sums;
-
-    /** The number of verifications without {@link #sums}. Races may lose updates. */
-    private int withoutSums;
+    /** If reads always verify, the sum of each line whose page has matched its checksum. */
+    private final SumArray sums;
 
     /**
      * @param trusted whether a page may be used without verification; evaluated on its first use
-     * @param cold loads a page into the page cache before it is verified
+     * @param indexCheck verifies the index, which has the pages' checksums, once memory is scarce
      */
     Locator(
-            MemorySegment file,
+            CachedFile cache,
             TableFooter footer,
             BlockIndex index,
-            String name,
-            boolean verifiesAlways,
             BooleanSupplier trusted,
-            ColdPages cold) {
-        this.file = file;
+            Runnable indexCheck) {
+        this.cache = cache;
+        this.file = cache.mapping();
         this.offset = footer.locatorOffset();
         this.lines = footer.locatorLines();
         this.layout = LocatorLayout.of(footer.version(), footer.blocks());
         this.index = index;
-        this.name = name;
-        this.verifiesAlways = verifiesAlways;
+        this.name = cache.name();
+        this.verifiesAlways = index.isVerifying();
         this.trusted = trusted;
-        this.cold = cold;
+        this.indexCheck = indexCheck;
+        this.cold = new ColdPages(cache);
+        this.warm = new WarmPages(cache, offset);
+        this.sums = new SumArray(lines);
         this.states = new byte[(int) LocatorLayout.pages(lines)];
-    }
-
-    long lines() {
-        return lines;
     }
 
     LocatorLayout layout() {
@@ -90,79 +87,82 @@ final class Locator {
     long lineOffset(long line) {
         int page = LocatorLayout.page(line);
         if (states[page] == UNTOUCHED) {
-            touch(page);
+            firstUse(page);
         }
         return offset + line * LocatorLayout.LINE_BYTES;
     }
 
-    /** Like {@link #lineOffset}, but verifies the line again if reads always verify. */
-    long verifiedLineOffset(long line) {
+    /**
+     * Returns the place in a slot that has the tag of a hash, or {@link PointLookup#NOWHERE}. In
+     * probing order, the first such place that has the key is that of its newest version.
+     *
+     * @param passed the number of such slots to pass over; a second one is rare
+     * @throws LogKVException.Corruption if the locator is corrupt
+     */
+    long probe(long hash, int passed) {
+        long tag = layout.tag(hash);
+        long line = LocatorLayout.home(hash, lines);
+        int matches = 0;
+        for (long visited = 0; visited < lines; visited++) {
+            long start = prepare(line);
+            long slot = 0;
+            for (int at = 0; at < LocatorLayout.LINE_BYTES; at += layout.slotBytes()) {
+                slot = layout.read(file, start + at);
+                if (layout.tagOf(slot) == tag && slot != 0 && matches++ == passed) {
+                    return layout.placeOf(slot);
+                }
+            }
+            if (slot >= 0) { // the overflow bit is the sign bit of the last slot
+                return PointLookup.NOWHERE;
+            }
+            line = line + 1 == lines ? 0 : line + 1;
+        }
+        if (lines > 0) {
+            throw misled("has an overflow chain that never ends");
+        }
+        return PointLookup.NOWHERE;
+    }
+
+    /** Adds the home line of a hash to a batch, unless its page has not been used yet. */
+    void prefetch(long hash, Touches batch) {
+        long line = LocatorLayout.home(hash, lines);
+        if (lines > 0 && states[LocatorLayout.page(line)] != UNTOUCHED) {
+            long at = offset + line * LocatorLayout.LINE_BYTES;
+            batch.add(file, at, at + 1, sums.known(), (int) line);
+        }
+    }
+
+    /** Like {@link #lineOffset}, but also loads and verifies the line as a lookup must. */
+    private long prepare(long line) {
+        int page = LocatorLayout.page(line);
+        if (cache.isScarce()) {
+            indexCheck.run();
+            warm.require(pageOffset(page), pageBytes(page));
+            if (states[page] != VERIFIED) { // a trusted page may have been read back from disk
+                verify(page);
+            }
+        }
         long at = lineOffset(line);
-        if (verifiesAlways && !matchesSum((int) ((at - offset) / PIECE_BYTES))) {
-            verify(LocatorLayout.page(line));
+        int[] known = verifiesAlways ? sums.get() : null;
+        if (known == null ? verifiesAlways : !pieces(page, known).matches(at, at + 1)) {
+            verify(page);
         }
         return at;
     }
 
-    private boolean matchesSum(int piece) {
-        int[] known = sums;
-        if (known == null || piece >= known.length || known[piece] == 0) {
-            return false;
-        }
-        byte[] bytes = Bytes.copy(file, offset + (long) piece * PIECE_BYTES, PIECE_BYTES);
-        return PieceSums.sumOf(bytes, 0) == known[piece];
+    private PieceSums pieces(int page, int[] known) {
+        long from = pageOffset(page);
+        int first = page * LocatorLayout.PAGE_LINES;
+        return new PieceSums(file, from, from + pageBytes(page), PIECE_BITS, known, first);
     }
 
-    /** Records the sums of a page from a copy that has matched its checksum. */
-    private void recordSums(int page, byte[] copy) {
-        int[] known = sums;
-        if (known == null && withoutSums++ % SumArrays.RETRY_LOOKUPS == 0) {
-            known = SumArrays.allocate(lines * LocatorLayout.LINE_BYTES / PIECE_BYTES);
-            sums = known;
-        }
-        int first = page * (LocatorLayout.PAGE_BYTES / PIECE_BYTES);
-        for (int i = 0; known != null && i < pageBytes(page) / PIECE_BYTES; i++) {
-            known[first + i] = PieceSums.sumOf(copy, i * PIECE_BYTES);
-        }
-    }
-
-    /**
-     * Returns the file offset of a hash's home line, or {@link Table#ABSENT} if its page has not
-     * been used yet.
-     */
-    long knownLine(long hash) {
-        long line = LocatorLayout.home(hash, lines);
-        return lines == 0 || states[LocatorLayout.page(line)] == UNTOUCHED
-                ? Table.ABSENT
-                : offset + line * LocatorLayout.LINE_BYTES;
-    }
-
-    /** Returns the file offset of the page that contains a line. */
-    long pageOffset(long line) {
-        return offset + (long) LocatorLayout.page(line) * LocatorLayout.PAGE_BYTES;
-    }
-
-    /** Returns the length of the page that contains a line. */
-    long pageBytes(long line) {
-        return pageBytes(LocatorLayout.page(line));
+    private long pageOffset(int page) {
+        return offset + (long) page * LocatorLayout.PAGE_BYTES;
     }
 
     private long pageBytes(int page) {
         long from = (long) page * LocatorLayout.PAGE_BYTES;
         return Math.min(LocatorLayout.PAGE_BYTES, lines * LocatorLayout.LINE_BYTES - from);
-    }
-
-    /**
-     * Returns the line after one that has overflowed, wrapping around after the last.
-     *
-     * @param home the line at which probing started
-     */
-    long next(long line, long home) {
-        long next = line + 1 == lines ? 0 : line + 1;
-        if (next == home) {
-            throw misled("has an overflow chain that never ends");
-        }
-        return next;
     }
 
     /** Returns the error for a locator that matches its checksums, but is invalid. */
@@ -182,40 +182,25 @@ final class Locator {
                 .filter(slot -> slot != 0);
     }
 
-    private void touch(int page) {
+    private void firstUse(int page) {
         if (trusted.getAsBoolean()) {
             states[page] = TRUSTED;
         } else {
-            cold.loadFirst(offset + (long) page * LocatorLayout.PAGE_BYTES, pageBytes(page));
-            verify(page);
-        }
-    }
-
-    /**
-     * Verifies the page of a line even if it has been trusted so far, unless it is already
-     * verified.
-     *
-     * @throws LogKVException.Corruption if the page is corrupt
-     */
-    void verifyTrusted(long line) {
-        int page = LocatorLayout.page(line);
-        if (states[page] != VERIFIED) {
+            cold.loadFirst(pageOffset(page), pageBytes(page));
             verify(page);
         }
     }
 
     private void verify(int page) {
-        long from = offset + (long) page * LocatorLayout.PAGE_BYTES;
         int expected = index.pageChecksum(page);
-        byte[] copy = ScratchArrays.take(); // holds the whole page
-        int actual = StoredChecksum.of(file, from, pageBytes(page), copy);
-        if (actual != expected) {
-            throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
+        int[] known = sums.known();
+        if (known == null || !pieces(page, known).record(actual -> actual == expected)) {
+            long from = pageOffset(page);
+            int actual = ScratchArrays.checksum(file, from, pageBytes(page));
+            if (actual != expected) {
+                throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
+            }
         }
-        if (verifiesAlways) {
-            recordSums(page, copy);
-        }
-        ScratchArrays.give(copy);
         states[page] = VERIFIED;
     }
 }

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A table is usable as long as the arena that owns its mapping is open. Later access throws
  * {@link IllegalStateException}.
  *
- * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. Only {@link
- * #findVerified}, a verifying {@link #scan} and {@link #cursorForCompaction} detect bytes that
- * change after their first use. If the disk cannot read a page, the access throws {@link
- * InternalError}, as with any mapping.
+ * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. Only a verifying
+ * {@link #lookup} or {@link #scan} and {@link #cursorForCompaction} detect bytes that change after
+ * their first use. If the disk cannot read a page, the access throws {@link InternalError}, as with
+ * any mapping.
  */
 public final class Table {
 
@@ -42,9 +42,6 @@ public final class Table {
      * reader.
      */
     public static final long ABSENT = -1;
-
-    /** Returned by a shortcut, {@link #locate} or {@link #guess}, that is inconclusive. */
-    public static final long UNKNOWN = -2;
 
     /** Enough for the footer and the bounds, unless their keys are unusually long. */
     private static final int END_BYTES = 4 << 10;
@@ -216,91 +213,19 @@ public final class Table {
      * @return the operation's sequence number, or {@link #ABSENT}
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        return lookup().find(hash, bucket, key, sequenceMax, view);
+        return lookup(false).find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
     }
 
     /**
-     * A shortcut for {@link #find} that needs no view. The caller's view then stays in the caller,
-     * and the JIT compiler need not allocate it.
+     * Returns the point lookup of this table.
      *
-     * @return the entry's offset for {@link #read}, {@link #ABSENT}, or {@link #UNKNOWN} if only
-     *     {@link #find} can tell
+     * @param verifies whether it verifies the bytes that it uses, even if they were verified
+     *     earlier
      */
-    public long locate(long hash, int bucket, byte[] key, long sequenceMax) {
-        return lookup().locate(hash, bucket, key, sequenceMax);
-    }
-
-    /** Like {@link #locate}, as a shortcut for {@link #findVerified}. */
-    public long locateVerified(long hash, int bucket, byte[] key, long sequenceMax) {
-        return lookup().locateVerified(hash, bucket, key, sequenceMax);
-    }
-
-    /**
-     * Positions a view at a {@linkplain #locate located} entry, and returns its sequence number.
-     */
-    public long read(long entry, Operation view) {
-        return EntryLayout.read(bytes, entry, view);
-    }
-
-    /**
-     * Like {@link #find}, but optimized for the oldest table that a read searches.
-     *
-     * <p>If a key is absent, the locator saves a block read. If the key is present and memory is
-     * scarce, the locator costs an extra disk read: the oldest tables have the largest locators,
-     * whose pages are evicted before they are needed again. The index is smaller and stays in
-     * memory. So while most recent lookups have found their key, and the index identifies the key's
-     * block, this method bypasses the locator and reads only that block.
-     */
-    public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        return lookup().findLast(hash, bucket, key, sequenceMax, view);
-    }
-
-    /**
-     * Like {@link #find}, but verifies the bytes that it uses, even if they were verified earlier.
-     *
-     * @param isLast whether to search like {@link #findLast}
-     */
-    public long findVerified(
-            long hash, int bucket, byte[] key, long sequenceMax, boolean isLast, Operation view) {
-        PointLookup verifying = lookup().verifying();
-        return isLast
-                ? verifying.findLast(hash, bucket, key, sequenceMax, view)
-                : verifying.find(hash, bucket, key, sequenceMax, view);
-    }
-
-    /**
-     * Returns the offset in {@link #bytes} of the first locator line that a lookup reads, for
-     * prefetching. Returns {@link #ABSENT} if that line must be loaded or verified first, or if the
-     * table is compressed. Does not read the line.
-     */
-    public long locatorAt(long hash) {
-        return lookup().locatorAt(hash);
-    }
-
-    /**
-     * Returns the address of an entry that probably has the key, {@link #ABSENT} if the key is
-     * certainly absent, or {@link #UNKNOWN}. Reads only one locator line.
-     */
-    public long guess(long hash) {
-        return lookup().guess(hash);
-    }
-
-    /**
-     * Returns the offset in {@link #bytes} of an entry address, for prefetching. Returns a negative
-     * number if the block has not been used yet.
-     */
-    public long offsetOf(long place) {
-        return lookup().offsetOf(place);
-    }
-
-    /**
-     * Completes a lookup from the result of {@link #guess}.
-     *
-     * @return the entry's offset for {@link #read}, or a negative number if a regular lookup is
-     *     needed
-     */
-    public long locateAt(long guess, int bucket, byte[] key, long sequenceMax) {
-        return lookup().locateAt(guess, bucket, key, sequenceMax);
+    public PointLookup lookup(boolean verifies) {
+        PointLookup known = lookup;
+        PointLookup plain = known != null ? known : firstLookup();
+        return verifies ? plain.verifying() : plain;
     }
 
     /** Returns the range deletions. */
@@ -493,12 +418,7 @@ public final class Table {
     }
 
     TableContents contents() {
-        return lookup().contents();
-    }
-
-    private PointLookup lookup() {
-        PointLookup known = lookup;
-        return known != null ? known : firstLookup();
+        return lookup(false).contents();
     }
 
     private PointLookup firstLookup() {

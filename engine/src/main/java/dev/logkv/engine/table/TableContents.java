@@ -4,7 +4,6 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
-import dev.logkv.engine.cache.WarmPages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +20,9 @@ final class TableContents {
     private final BlockIndex index;
     private final Locator locator;
     private final Blocks blocks;
+    private final MappedBlocks mappedBlocks;
     private final LargeEntries largeEntries;
     private final ColdPages coldBlocks;
-    private final WarmPages warm;
 
     /** Whether the index is verified. Racing threads may each verify it. */
     private boolean indexVerified;
@@ -60,25 +59,10 @@ final class TableContents {
 
         this.index = index;
         this.coldBlocks = new ColdPages(file);
-        this.warm = new WarmPages(file, footer.locatorOffset());
-        this.locator =
-                new Locator(
-                        file.mapping(),
-                        footer,
-                        index,
-                        name,
-                        index.isVerifying(),
-                        this::isTrusted,
-                        new ColdPages(file));
+        this.locator = new Locator(file, footer, index, this::isTrusted, this::verifyIndex);
         this.blocks =
-                new Blocks(
-                        file,
-                        index,
-                        compressor,
-                        footer.isPacked(),
-                        index.isVerifying(),
-                        this::isTrusted,
-                        coldBlocks);
+                new Blocks(file, index, compressor, footer.isPacked(), this::isTrusted, coldBlocks);
+        this.mappedBlocks = new MappedBlocks(file, footer, index, blocks);
         this.largeEntries = new LargeEntries(blocks, index, TableFiles.number(name).orElse(0));
     }
 
@@ -129,6 +113,10 @@ final class TableContents {
         return blocks;
     }
 
+    MappedBlocks mappedBlocks() {
+        return mappedBlocks;
+    }
+
     LargeEntries largeEntries() {
         return largeEntries;
     }
@@ -168,13 +156,6 @@ final class TableContents {
     void loadForCompaction(int block, ColdPages cold) {
         cold.load(index.offset(block), index.storedBytes(block));
         blocks.checkAgain(block);
-    }
-
-    /** Loads and verifies a line of the locator, even if it was trusted so far. */
-    void loadLine(long line) {
-        verifyIndex();
-        warm.require(locator.pageOffset(line), locator.pageBytes(line));
-        locator.verifyTrusted(line);
     }
 
     /**

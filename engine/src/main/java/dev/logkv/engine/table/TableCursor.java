@@ -108,6 +108,11 @@ public final class TableCursor implements EntryCursor {
         return firstBlock <= lastBlock;
     }
 
+    /** Returns whether the cursor has already returned an operation of its current block. */
+    public boolean isWithinBlock() {
+        return entered && entries.hasMoved();
+    }
+
     /** Skips the rest of the current block, or the block that could not be entered. */
     public void leave() {
         entered = false;

@@ -235,10 +235,9 @@ final class TableInspection {
         long hash = KeyHash.of(footer.hashSeed(), key.bucket(), key.key());
         LocatorLayout layout = contents.locator().layout();
         long expected = layout.placeOf(layout.slot(hash, place));
-        LocatorProbe probe = new LocatorProbe(contents, hash);
-        long found = probe.next();
-        while (found >= 0 && found < expected) {
-            found = probe.next();
+        long found = contents.locator().probe(hash, 0);
+        for (int passed = 1; found >= 0 && found < expected; passed++) {
+            found = contents.locator().probe(hash, passed);
         }
         return found == expected;
     }

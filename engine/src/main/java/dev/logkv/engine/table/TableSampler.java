@@ -124,7 +124,7 @@ public final class TableSampler {
         while (points.next() < total) {
             int number = entryAt(points.next(), entries);
             int hits = points.takeBefore(number + 1 == entries ? total : position(number + 1));
-            cursor.moveTo(number);
+            cursor.moveToEntry(number);
             sample.add(SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
         }
     }

@@ -31,9 +31,9 @@ final class TableSpans {
         try {
             long hash = KeyHash.of(table.hashSeed(), to.bucket(), to.key());
             // Later slots lead to later blocks.
-            long place = new LocatorProbe(table.contents().verifying(), hash).next();
+            long place = table.lookup(true).firstPlace(hash);
             boolean mayContain =
-                    place != LocatorProbe.END && LocatorLayout.block(place) <= lastBlock;
+                    place != PointLookup.NOWHERE && LocatorLayout.block(place) <= lastBlock;
             return mayContain ? KeySpan.closed(from, to) : new KeySpan(from, to);
         } catch (LogKVException.Corruption _) {
             return KeySpan.closed(from, to);

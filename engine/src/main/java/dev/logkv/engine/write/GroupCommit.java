@@ -147,7 +147,7 @@ public final class GroupCommit implements Task {
 
     private long submitAndAwait(Mutation mutation) {
         Invitation invitation = mutation instanceof Commit commit ? commit.accepted() : null;
-if (invitation != null) {
+        if (invitation != null) {
             PendingWrite write = new PendingWrite(mutation);
             if (invitation.accept(write)) {
                 return await(write);

@@ -91,10 +91,21 @@ final class TableFixture implements AutoCloseable {
         return entry(view, table.find(hash(place), place.bucket(), place.key(), sequenceMax, view));
     }
 
+    static Optional<Entry> findVerified(Table table, BucketKey place, long sequenceMax) {
+        Operation view = new Operation();
+        PointLookup lookup = table.lookup(true);
+        long first = lookup.firstPlace(hash(place));
+        return entry(
+                view,
+                lookup.find(hash(place), first, place.bucket(), place.key(), sequenceMax, view));
+    }
+
     static Optional<Entry> findLast(Table table, BucketKey place, long sequenceMax) {
         Operation view = new Operation();
         return entry(
-                view, table.findLast(hash(place), place.bucket(), place.key(), sequenceMax, view));
+                view,
+                table.lookup(false)
+                        .findLast(hash(place), place.bucket(), place.key(), sequenceMax, view));
     }
 
     private static long hash(BucketKey place) {

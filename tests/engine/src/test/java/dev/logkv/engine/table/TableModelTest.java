@@ -6,6 +6,7 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.testkit.RandomKeys;
 import java.io.IOException;
@@ -131,6 +132,7 @@ class TableModelTest {
         BucketKey place = place(random, keys);
         long sequenceMax = random.nextLong(SEQUENCE_MAX + 1);
         assertThat(TableFixture.find(table, place, sequenceMax))
+                .isEqualTo(TableFixture.findVerified(table, place, sequenceMax))
                 .isEqualTo(newest(place, sequenceMax));
     }
 
@@ -173,7 +175,10 @@ class TableModelTest {
         @Nullable BucketKey from = random.nextBoolean() ? null : place(random, keys);
         @Nullable BucketKey to = random.nextBoolean() ? null : place(random, keys);
         boolean reversed = random.nextBoolean();
-        TableCursor cursor = table.cursor(from, to, reversed);
+        TableCursor cursor =
+                from != null && to != null
+                        ? table.scan(from, to, reversed, true)
+                        : table.cursor(from, to, reversed);
         List<Entry> left = within(from, to, reversed);
         boolean more = true;
         while (more) {
@@ -189,8 +194,10 @@ class TableModelTest {
             }
             assertThat(more).isEqualTo(next < left.size());
             if (more) {
-                assertThat(Entry.of(cursor.operation(), cursor.sequence()))
-                        .isEqualTo(left.get(next));
+                Operation found = cursor.operation();
+                Operation stored =
+                        DeferredValue.isIn(found) ? DeferredValue.read(table, found, true) : found;
+                assertThat(Entry.of(stored, cursor.sequence())).isEqualTo(left.get(next));
                 left = left.subList(next + 1, left.size());
             }
         }

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that {@code getAll} returns the same values as single gets, whether the newest version is
@@ -27,21 +28,22 @@ class GetAllTest {
     private static final int KEYS = 30_000;
     private static final int LARGE_BYTES = 5_000;
 
-    private static final Options OPTIONS =
-            Options.builder()
-                    .freeSpaceFloor(0)
-                    .segmentBytes(1 << 20)
-                    .tableBytes(1 << 20)
-                    .memoryBudget(8 << 20)
-                    .build();
-
     @TempDir Path temp;
 
     private final SplittableRandom random = new SplittableRandom(3);
 
-    @Test
-    void keysInLogAndTables_giveWhatSingleGetsGive() {
-        try (LogKV db = LogKV.open(temp.resolve("store"), OPTIONS)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysInLogAndTables_giveWhatSingleGetsGive(boolean verifies) {
+        Options options =
+                Options.builder()
+                        .freeSpaceFloor(0)
+                        .segmentBytes(1 << 20)
+                        .tableBytes(1 << 20)
+                        .memoryBudget(8 << 20)
+                        .verifyReads(verifies)
+                        .build();
+        try (LogKV db = LogKV.open(temp.resolve("store"), options)) {
             change(db, KEYS * 2);
             db.compact();
             compare(db);
@@ -58,7 +60,7 @@ class GetAllTest {
                 assertThat(snapshot.getAll(db, keys)).containsExactlyElementsOf(before);
             }
         }
-        try (LogKV db = LogKV.open(temp.resolve("store"), OPTIONS)) {
+        try (LogKV db = LogKV.open(temp.resolve("store"), options)) {
             compare(db); // freshly opened, so nothing was read yet
         }
     }

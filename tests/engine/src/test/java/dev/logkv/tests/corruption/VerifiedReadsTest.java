@@ -93,6 +93,45 @@ final class VerifiedReadsTest {
         }
     }
 
+    /** A reverse scan meets a key's old versions first, and verifies a block in parts. */
+    @Test
+    void reverseScan_newestVersionFlipped_neverReturnsAnOlderOne() throws IOException {
+        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+            LogKV db = store.db();
+            List<Snapshot> snapshots = new ArrayList<>();
+            for (int version = 0; version < 3; version++) {
+                snapshots.add(db.snapshot());
+                for (int i = 0; i < 40; i++) {
+                    db.put(key(i), versioned(i, version));
+                }
+            }
+            db.compact();
+            assertThat(entries(db.scan(Range.all()))).hasSize(80);
+
+            for (int i = 0; i < 40; i++) {
+                byte[] newest = versioned(i, 2);
+                store.flipIn(newest);
+                try (Cursor cursor = db.scan(Range.all().reversed())) {
+                    assertThatThrownBy(
+                                    () -> {
+                                        for (int next = 39; cursor.next(); next--) {
+                                            assertThat(cursor.value())
+                                                    .isEqualTo(versioned(next, 2));
+                                        }
+                                    })
+                            .isInstanceOf(LogKVException.Corruption.class);
+                }
+                newest[newest.length - 1] ^= 1;
+                store.flipIn(newest);
+            }
+            snapshots.forEach(Snapshot::close);
+        }
+    }
+
+    private static byte[] versioned(int number, int version) {
+        return ByteBuffer.allocate(16).put(COUNTER).putInt(number).putInt(version << 1).array();
+    }
+
     /** The order is kept, so it must never be built from a corrupt key. */
     @Test
     void scan_keyFlippedBeforeTheMemtableIsSorted_throws() throws IOException {

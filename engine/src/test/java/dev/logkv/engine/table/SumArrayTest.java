@@ -6,7 +6,7 @@ import java.lang.ref.Reference;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limit on the memory of the checksums. */
-class SumArraysTest {
+class SumArrayTest {
     /** Two thirds of the limit. */
     private static final long LENGTH = Runtime.getRuntime().maxMemory() / 24 / Integer.BYTES;
 
@@ -21,14 +21,14 @@ class SumArraysTest {
     private static boolean admitsTwo() {
         int[] first = allocateAfterCollections();
         System.gc();
-        boolean isAdmitted = SumArrays.allocate(LENGTH) != null;
+        boolean isAdmitted = SumArray.allocate(LENGTH) != null;
         Reference.reachabilityFence(first);
         return isAdmitted;
     }
 
     private static int[] allocateAfterCollections() {
         for (int attempt = 0; attempt < 100; attempt++) {
-            int[] sums = SumArrays.allocate(LENGTH);
+            int[] sums = SumArray.allocate(LENGTH);
             if (sums != null) {
                 return sums;
             }

@@ -8,11 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Allocates the in-memory checksums that speed up verified reads, within a limit. Thread-safe. */
-final class SumArrays {
+/**
+ * The array for the {@linkplain dev.logkv.engine.codec.PieceSums piece sums} of one section of a
+ * table. It is allocated on first use, within a limit for all such arrays. Thread-safe.
+ */
+final class SumArray {
 
     /** A table that got no array asks again after this many lookups. */
-    static final int RETRY_LOOKUPS = 1 << 14;
+    private static final int RETRY_LOOKUPS = 1 << 14;
 
     /** The sums of all tables in the JVM take at most its largest heap divided by this. */
     private static final int PART_OF_HEAP = 16;
@@ -25,7 +28,37 @@ final class SumArrays {
     /** The sum of the lengths. The arrays of many deleted tables can await a full collection. */
     private static long totalLength;
 
-    private SumArrays() {}
+    private final long length;
+    private volatile int @Nullable [] sums;
+
+    /** The number of calls of {@link #get} that found no array. Races may lose updates. */
+    private int misses;
+
+    SumArray(long length) {
+        this.length = length;
+    }
+
+    /** Returns the array, or null while there is no memory for it. */
+    int @Nullable [] get() {
+        int[] known = sums;
+        if (known == null && misses++ % RETRY_LOOKUPS == 0) {
+            known = allocate(length);
+            sums = known;
+        }
+        return known;
+    }
+
+    /** Returns the array, or null if {@link #get} has not provided one. */
+    int @Nullable [] known() {
+        return sums;
+    }
+
+    /** Leaves the array's memory to others. */
+    void release() {
+        if (sums != null) {
+            sums = null;
+        }
+    }
 
     /** Returns a new array, or null if it would exceed the limit. */
     static synchronized int @Nullable [] allocate(long length) {

@@ -1,0 +1,60 @@
+package dev.logkv.engine.codec;
+
+import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A batch of addresses to prefetch into the CPU cache. They are collected first and then read in a
+ * tight loop, because the processor looks only a few hundred instructions ahead for the next load.
+ * Not thread-safe.
+ */
+public final class Touches {
+
+    private static final long LINE_BYTES = 64;
+
+    private final MemorySegment[] files;
+    private final long[] starts;
+    private final long[] ends;
+    private final int[] @Nullable [] sums;
+    private final int[] indexes;
+    private int count;
+
+    public Touches(int capacity) {
+        files = new MemorySegment[capacity];
+        starts = new long[capacity];
+        ends = new long[capacity];
+        sums = new int[capacity][];
+        indexes = new int[capacity];
+    }
+
+    /** Adds a range of a mapping and, if there is an array, the sum that verifies it. */
+    public void add(MemorySegment file, long from, long to, int @Nullable [] array, int index) {
+        files[count] = file;
+        starts[count] = from & -LINE_BYTES;
+        ends[count] = Math.min(to, file.byteSize());
+        sums[count] = array;
+        indexes[count++] = index;
+    }
+
+    public void clear() {
+        count = 0;
+    }
+
+    /** Reads a byte of each cache line. The first lines, which also miss the TLB, come first. */
+    public void read() {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += files[i].get(Layouts.U8, starts[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            int[] array = sums[i];
+            sum += array == null ? 0 : array[indexes[i]];
+        }
+        for (int i = 0; i < count; i++) {
+            for (long at = starts[i] + LINE_BYTES; at < ends[i]; at += LINE_BYTES) {
+                sum += files[i].get(Layouts.U8, at);
+            }
+        }
+        ReadSink.take(sum);
+    }
+}

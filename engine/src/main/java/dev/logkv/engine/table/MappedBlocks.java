@@ -1,0 +1,165 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.codec.PieceSums;
+import dev.logkv.engine.codec.Touches;
+import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.entry.Operation;
+import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data blocks of an uncompressed table that fits into memory, for readers that use a few
+ * entries and not a whole block. If reads always verify, only the {@linkplain PieceSums pieces} of
+ * those entries are verified. Thread-safe.
+ */
+final class MappedBlocks {
+
+    /** The width of the length in an {@linkplain #extents extent}, at which it saturates. */
+    private static final int LENGTH_BITS = 20;
+
+    private static final int LENGTH_MAX = (1 << LENGTH_BITS) - 1;
+
+    /** The least {@link #likelyBytes}, so that a header is verified before it is decoded. */
+    private static final int HEAD_BYTES_MAX = Varint.LONG_BYTES_MAX + Operation.HEAD_BYTES_MAX;
+
+    /** The most {@link #likelyBytes}; the hardware prefetcher loads the rest of an entry. */
+    private static final int LIKELY_BYTES_MAX = 256;
+
+    private final CachedFile cache;
+    private final MemorySegment file;
+    private final BlockIndex index;
+    private final Blocks blocks;
+    private final boolean verifiesAlways;
+
+    /**
+     * The offset and the length of each block, which spare a lookup a cache miss in the index; 0
+     * until its first use. Empty if the table is compressed. Racing threads store the same value.
+     */
+    private final long[] extents;
+
+    /** The sums of all pieces. Two blocks may share a piece, so each block adds one more. */
+    private final SumArray sums;
+
+    /** The mean length of an entry, within limits. */
+    private final int likelyBytes;
+
+    MappedBlocks(CachedFile cache, TableFooter footer, BlockIndex index, Blocks blocks) {
+        this.cache = cache;
+        this.file = cache.mapping();
+        this.index = index;
+        this.blocks = blocks;
+        this.verifiesAlways = index.isVerifying();
+        this.extents =
+                new long[footer.isPacked() || footer.compression() != 0 ? 0 : index.blocks()];
+        this.sums = new SumArray((footer.locatorOffset() >> PieceSums.PIECE_BITS) + index.blocks());
+        long mean = footer.properties().dataBytes() / Math.max(1, footer.properties().entries());
+        this.likelyBytes = Math.clamp(mean, HEAD_BYTES_MAX, LIKELY_BYTES_MAX);
+    }
+
+    /** Returns whether the table is uncompressed, and memory is not scarce. */
+    boolean isUsable() {
+        return extents.length > 0 && !cache.isScarce();
+    }
+
+    /** Leaves the memory of the sums to the locators, if memory is scarce. */
+    void releaseIfScarce() {
+        if (cache.isScarce()) {
+            sums.release();
+        }
+    }
+
+    /** Returns the file offset of a block, after verifying its first use. */
+    long offset(int block) {
+        return extent(block) >>> LENGTH_BITS;
+    }
+
+    private long extent(int block) {
+        long extent = extents[block];
+        return extent != 0 ? extent : firstExtent(block);
+    }
+
+    private long firstExtent(int block) {
+        index.verifyEntry(block);
+        blocks.touchPlain(block);
+        long length = Math.min(index.storedBytes(block), LENGTH_MAX);
+        long extent = index.offset(block) << LENGTH_BITS | length;
+        MappedReads.settle();
+        extents[block] = extent;
+        return extent;
+    }
+
+    /** Adds the entry at a place to a batch, if its block has been used before. */
+    void prefetch(long place, Touches batch) {
+        int block = LocatorLayout.block(place);
+        long extent = place >= 0 && block < extents.length ? extents[block] : 0;
+        if (LocatorLayout.offset(place) < (extent & LENGTH_MAX)) {
+            long entry = (extent >>> LENGTH_BITS) + LocatorLayout.offset(place);
+            long from = verifiesAlways ? entry & -PieceSums.PIECE_BYTES : entry;
+            batch.add(file, from, likelyEnd(entry), sums.known(), sumIndex(block, entry));
+        }
+    }
+
+    /** Returns where the bytes end that a get of an entry probably reads, including its header. */
+    long likelyEnd(long entry) {
+        long end = entry + likelyBytes;
+        return verifiesAlways ? ((end - 1) | (PieceSums.PIECE_BYTES - 1)) + 1 : end;
+    }
+
+    private static int sumIndex(int block, long offset) {
+        return (int) (offset >> PieceSums.PIECE_BITS) + block;
+    }
+
+    /**
+     * Returns whether a range of a block may be used, which it verifies if reads always verify. If
+     * not, the caller must read the whole block.
+     *
+     * @throws LogKVException.Corruption if the block is corrupt
+     */
+    boolean confirms(int block, long from, long to) {
+        PieceSums pieces = pieces(block);
+        if (pieces == null || !pieces.contains(from)) {
+            return !verifiesAlways;
+        }
+        if (!pieces.matches(from, to)) {
+            record(block, pieces);
+        }
+        return true;
+    }
+
+    /** Returns the sums by which parts of a block are verified, or null if they are not. */
+    @Nullable PieceSums pieces(int block) {
+        int[] known = verifiesAlways && isUsable() ? sums.get() : null;
+        if (known == null || (extent(block) & LENGTH_MAX) > Blocks.COPIED_BYTES_MAX) {
+            return null;
+        }
+        long from = offset(block);
+        long to = from + (extent(block) & LENGTH_MAX);
+        return new PieceSums(file, from, to, PieceSums.PIECE_BITS, known, sumIndex(block, from));
+    }
+
+    /**
+     * Like {@link PieceSums#copy}.
+     *
+     * @throws LogKVException.Corruption if the block is corrupt
+     */
+    byte[] copy(int block, PieceSums pieces, long from, long to) {
+        while (true) {
+            byte[] copy = pieces.copy(from, to);
+            if (copy != null) {
+                return copy;
+            }
+            record(block, pieces);
+        }
+    }
+
+    /** Lets the stored checksum decide a mismatch: the sums may not have been recorded yet. */
+    private void record(int block, PieceSums pieces) {
+        index.verifyEntry(block);
+        while (!pieces.record(actual -> actual == index.checksum(block))) {
+            blocks.checkStored(block); // throws, with both checksums
+        }
+    }
+}
