@@ -3,7 +3,6 @@ package dev.logkv.engine.compaction;
 import dev.logkv.engine.compaction.Plan.TableOfRun;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
@@ -113,11 +112,7 @@ public record ManualCompaction(
 
     /** Returns whether a table may have garbage that is independent of other tables. */
     static boolean mayHaveGarbage(TableMeta table, long nowMillis) {
-        TableProperties properties = table.properties();
-        return table.cutFrom() != null
-                || properties.deadBytes() > 0
-                || properties.rangeDeletions() > 0
-                || (properties.expiring() > 0 && properties.expiryMinMillis() <= nowMillis);
+        return table.cutFrom() != null || table.properties().mayHaveGarbage(nowMillis);
     }
 
     /** Returns the value segments that are left to empty, as far as the free space allows. */

@@ -37,6 +37,7 @@ final class StepCursor implements EntryCursor {
     private @Nullable TableInput open;
 
     private Operation inOpen = new Operation();
+    private boolean mayHaveGarbage;
     private int openBucket;
     private long openPrefix;
 
@@ -122,9 +123,10 @@ final class StepCursor implements EntryCursor {
 
     /**
      * Returns the target block that starts at the current operation, if no source has a key in it.
+     * A table with garbage offers none, because what remains of each would become a tiny block.
      */
     @Nullable StoredBlock untouchedBlock() {
-        return atSource || open == null ? null : open.blockBefore(source);
+        return atSource || open == null || mayHaveGarbage ? null : open.blockBefore(source);
     }
 
     /** Returns the target table that is being read, or null. */
@@ -175,6 +177,7 @@ final class StepCursor implements EntryCursor {
             return;
         }
         open = table;
+        mayHaveGarbage = table.meta().properties().mayHaveGarbage(retention.nowMillis());
         deletedTo =
                 deletions.stream()
                         .filter(deletion -> reachesInto(table, deletion))

@@ -43,4 +43,11 @@ public record TableProperties(
     public TableProperties {
         references = List.copyOf(references);
     }
+
+    /** Returns whether some entries may be obsolete at a time, whatever other tables contain. */
+    public boolean mayHaveGarbage(long nowMillis) {
+        return deadBytes > 0
+                || rangeDeletions > 0
+                || (expiring > 0 && expiryMinMillis <= nowMillis);
+    }
 }

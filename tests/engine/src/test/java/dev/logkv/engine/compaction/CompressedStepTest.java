@@ -39,7 +39,7 @@ final class CompressedStepTest {
             long bytes = bytes(tree);
 
             flush(tree, IntStream.of(1, 4_000, 4_001, 12_345));
-            settle(tree);
+            settle(tree, 0);
 
             assertThat(compressions.get()).isBetween(3, blocks / 8);
             assertThat(bytes(tree)).isLessThan(bytes + bytes / 50);
@@ -54,10 +54,30 @@ final class CompressedStepTest {
             flush(tree, IntStream.range(0, KEYS / 50).map(i -> 100 * i + 1));
             compressions.set(0);
 
-            settle(tree);
+            settle(tree, 0);
 
             assertThat(compressions.get()).isBetween(blocks * 9 / 10, blocks * 11 / 10);
             assertContent(tree);
+        }
+    }
+
+    @Test
+    void merge_mostTargetEntriesExpired_leavesNoSmallBlocks() throws IOException {
+        try (TreeFixture tree = tree(_ -> {})) {
+            Source source = new Source();
+            byte[] value = new byte[VALUE_BYTES];
+            for (int key = 0; key < KEYS; key++) {
+                source.add(Written.expiring(place(key), ++sequence, value, key % 10 == 0 ? 9 : 1));
+            }
+            var _ = tree.flush(source, new long[] {sequence}, 0);
+            int blocks = compressions.get();
+            settle(tree, 0);
+            flush(tree, IntStream.of(1));
+            compressions.set(0);
+
+            settle(tree, 5);
+
+            assertThat(compressions.get()).isBetween(blocks / 12, blocks / 8);
         }
     }
 
@@ -96,13 +116,18 @@ final class CompressedStepTest {
     private int fill(TreeFixture tree) throws IOException {
         flush(tree, IntStream.range(0, KEYS).map(i -> 2 * i));
         int blocks = compressions.get();
-        settle(tree);
+        settle(tree, 0);
         compressions.set(0);
         return blocks;
     }
 
-    private void settle(TreeFixture tree) throws IOException {
-        var _ = tree.compact(ManualCompaction.of(tree.version), new long[] {sequence}, 0, () -> {});
+    private void settle(TreeFixture tree, long nowMillis) throws IOException {
+        var _ =
+                tree.compact(
+                        ManualCompaction.of(tree.version),
+                        new long[] {sequence},
+                        nowMillis,
+                        () -> {});
     }
 
     private void flush(TreeFixture tree, IntStream keys) throws IOException {
