@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * the key in the log. Nothing is ever removed.
  *
  * <p><b>Range deletions.</b> A range deletion has an entry too, to keep the numbering contiguous,
- * but it is in no slot or chain, and scans do not return it. {@link #find} ignores range deletions:
- * the reader compares {@link #findSequence} with {@link #rangeDeletions}.
+ * but it is in no slot or chain, and scans do not return it. A reader compares the result of {@link
+ * #findSequence} with {@link #rangeDeletions}.
  *
  * <p><b>Concurrency.</b> The writer holds the store's write lock. Readers look up keys and open
  * cursors concurrently, and take no lock that the writer would wait for. They rely on these
@@ -167,16 +167,6 @@ public final class Memtable implements AutoCloseable {
      *
      * @param hash the hash of the bucket and key, with this memtable's seed
      * @param sequenceMax the newest sequence number to see, which must be published
-     * @return the offset of the operation in {@link #log}, or -1 if there is none
-     */
-    public long find(long hash, int bucket, byte[] key, long sequenceMax) {
-        long number = findNumber(hash, bucket, key, sequenceMax, null);
-        return number < 0 ? -1 : offsetOfNumber(number);
-    }
-
-    /**
-     * Finds the same operation as {@link #find}, for comparison with range deletions.
-     *
      * @return sequence number of the operation, or -1 if there is none
      */
     public long findSequence(long hash, int bucket, byte[] key, long sequenceMax) {
@@ -192,7 +182,7 @@ public final class Memtable implements AutoCloseable {
 
     /**
      * Returns whether this memtable has any range deletion, visible or not. If it has none, the
-     * result of {@link #find} is final.
+     * result of {@link #findSequence} is final.
      */
     public boolean hasRangeDeletions() {
         return hasRangeDeletions;
@@ -213,8 +203,8 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Prefetches what {@link #find} will read for several keys, so that their cache misses overlap.
-     * It compares only hash tags, so it may prefetch a different key's entry.
+     * Prefetches what {@link #findSequence} will read for several keys, so that their cache misses
+     * overlap. It compares only hash tags, so it may prefetch a different key's entry.
      *
      * @param count the number of hashes
      */

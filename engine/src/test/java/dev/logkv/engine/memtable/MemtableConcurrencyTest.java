@@ -66,8 +66,12 @@ class MemtableConcurrencyTest {
             long last = newest - FIRST - random.nextInt(5);
             byte[] keyBytes = key(key);
             long found =
-                    memtable.find(
-                            KeyHash.of(SEED, 0, keyBytes), 0, keyBytes, Math.max(last, -1) + FIRST);
+                    Lookups.offset(
+                            memtable,
+                            KeyHash.of(SEED, 0, keyBytes),
+                            0,
+                            keyBytes,
+                            Math.max(last, -1) + FIRST);
             // The last operation on the key up to that number.
             long expected = last - Math.floorMod(last - key, KEYS);
             if (found != (expected < 0 ? -1 : offsets[(int) expected])) {

@@ -65,10 +65,10 @@ class MemtableFindTest {
             index(memtable, log, () -> log.put(0, key("present"), key("1")));
             long hash = KeyHash.of(SEED, 0, key("present"));
 
-            assertThat(memtable.find(hash, 0, key("present"), FIRST)).isEqualTo(offset);
-            assertThat(memtable.find(hash, 0, key("missing"), FIRST)).isEqualTo(-1);
-            assertThat(memtable.find(hash, 1, key("present"), FIRST)).isEqualTo(-1);
-            assertThat(memtable.find(hash, 0, key("presen"), FIRST)).isEqualTo(-1);
+            assertThat(Lookups.offset(memtable, hash, 0, key("present"), FIRST)).isEqualTo(offset);
+            assertThat(Lookups.offset(memtable, hash, 0, key("missing"), FIRST)).isEqualTo(-1);
+            assertThat(Lookups.offset(memtable, hash, 1, key("present"), FIRST)).isEqualTo(-1);
+            assertThat(Lookups.offset(memtable, hash, 0, key("presen"), FIRST)).isEqualTo(-1);
         }
     }
 
@@ -231,7 +231,7 @@ class MemtableFindTest {
     }
 
     private static long find(Memtable memtable, int bucket, byte[] key, long sequenceMax) {
-        return memtable.find(KeyHash.of(SEED, bucket, key), bucket, key, sequenceMax);
+        return Lookups.offset(memtable, KeyHash.of(SEED, bucket, key), bucket, key, sequenceMax);
     }
 
     private static byte[] key(String text) {

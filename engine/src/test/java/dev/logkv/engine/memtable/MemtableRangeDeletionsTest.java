@@ -69,7 +69,7 @@ class MemtableRangeDeletionsTest {
                 assertThat(sequence)
                         .as("seed %d, key %d at %d", seed, key, last)
                         .isEqualTo(found < 0 ? -1 : FIRST + found);
-                assertThat(memtable.find(hash, BUCKET, bytes, sequenceMax))
+                assertThat(Lookups.offset(memtable, hash, BUCKET, bytes, sequenceMax))
                         .isEqualTo(found < 0 ? -1 : steps.get(found).offset());
                 assertThat(memtable.rangeDeletions().covering(BUCKET, bytes, 0, sequenceMax))
                         .as("seed %d, key %d at %d", seed, key, last)

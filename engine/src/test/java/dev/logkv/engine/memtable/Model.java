@@ -206,7 +206,7 @@ final class Model {
                         && expected.getKey().bucket() == bucket
                         && Arrays.equals(expected.getKey().key(), key);
         long hash = KeyHash.of(hashSeed, bucket, key);
-        assertThat(memtable.find(hash, bucket, key, sequenceMax))
+        assertThat(Lookups.offset(memtable, hash, bucket, key, sequenceMax))
                 .isEqualTo(present ? expected.getValue() : -1L);
     }
 }

@@ -86,14 +86,14 @@ public class MemtableBenchmark {
     @Benchmark
     public long probePresent() {
         byte[] key = Entries.key(Math.unsignedMultiplyHigh(Misses.mix(step++), ENTRIES));
-        return probed.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
+        return probed.findSequence(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
     }
 
     /** Looks up an absent key. */
     @Benchmark
     public long probeAbsent() {
         byte[] key = Entries.key(ENTRIES + step++);
-        return probed.find(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
+        return probed.findSequence(KeyHash.of(SEED, 0, key), 0, key, Long.MAX_VALUE);
     }
 
     /** Floor of an absent key: one miss. */
