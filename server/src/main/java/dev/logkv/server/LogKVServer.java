@@ -6,6 +6,7 @@ import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.lane.Backend;
+import dev.logkv.server.lane.HomeBackend;
 import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
@@ -31,6 +32,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -109,7 +111,7 @@ public final class LogKVServer implements AutoCloseable {
             node.pubSub().setLocalEvents(options.cluster().hasLocalEvents());
             Backend home =
                     store == null
-                            ? LocalBackend.withoutData(node.failures())
+                            ? new HomeBackend(Objects.requireNonNull(cluster), node.failures())
                             : new LocalBackend(
                                     store,
                                     decorator.apply(

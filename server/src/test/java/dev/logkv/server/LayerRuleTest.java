@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
-import dev.logkv.server.lane.Lane;
+import dev.logkv.server.lane.LaneFactory;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.routing.Lanes;
 import java.time.Instant;
@@ -102,7 +102,7 @@ class LayerRuleTest {
                         Core.class,
                         Commands.class,
                         Lanes.class,
-                        Lane.class)
+                        LaneFactory.class)
                 .check(CLASSES);
     }
 

@@ -168,8 +168,12 @@ public final class Keyspace {
         return allowsAllDatabases && !isPartial();
     }
 
-    public void setAllowsAllDatabases(boolean allows) {
-        allowsAllDatabases = allows;
+    /**
+     * Limits the databases and the layout to what a cluster allows; null for a standalone server.
+     */
+    public void follow(@Nullable Topology topology) {
+        allowsAllDatabases = topology == null || databasesOf(topology) > 1;
+        mayRaiseLayout = topology == null || topology.format() >= 2;
     }
 
     /**
@@ -193,10 +197,6 @@ public final class Keyspace {
     /** Sets what tells whether the disk has room for new data. */
     public void setRoomCheck(BooleanSupplier check) {
         hasRoom = check;
-    }
-
-    public void setMayRaiseLayout(boolean may) {
-        mayRaiseLayout = may;
     }
 
     /**

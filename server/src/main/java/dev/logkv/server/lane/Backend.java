@@ -1,21 +1,33 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
+import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Where a {@link Lane} reads and commits: a local store, or a replica of a shard. */
+/**
+ * Where a {@link Lane} reads and commits: a local store, or a replica of a shard. All that differs
+ * between the kinds of lanes is decided here.
+ */
 public interface Backend {
 
     /** Returns the store, or null for a lane without data. */
     @Nullable LogKV store();
+
+    /** Returns whether there is a store, and no other lane writes to it. */
+    default boolean ownsStore() {
+        return store() != null;
+    }
 
     /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
     Committer committer();
@@ -25,14 +37,29 @@ public interface Backend {
      *
      * @param distrust runs if the data may have changed other than by this lane's rounds
      */
-    long beginRound(long clockMillis, Runnable distrust);
+    default long beginRound(long clockMillis, Runnable distrust) {
+        return clockMillis;
+    }
 
     /** Returns whether the current round must not write, and others change the store meanwhile. */
-    boolean isFollower();
+    default boolean isFollower() {
+        return false;
+    }
 
     /** Makes a follower's round read one state of the store. */
     default void isolate(Overlay overlay) {
         overlay.isolateRound();
+    }
+
+    /** Returns null on a standalone server. */
+    default @Nullable Topology topology() {
+        return null;
+    }
+
+    /** Returns the number of the cluster's shards; 0 on a standalone server. */
+    default int shardCount() {
+        Topology topology = topology();
+        return topology == null ? 0 : topology.shards().size();
     }
 
     /** Returns the index of its shard; 0 for a standalone store. */
@@ -51,11 +78,33 @@ public interface Backend {
     }
 
     /**
+     * Returns whether a shard thread can run a request. If the shard has split since the request
+     * was routed, the dispatcher has it routed again instead.
+     *
+     * @param slots those of the current round
+     */
+    default boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {
+        return request.isShardLocal(session) && request.shard().equals(slots);
+    }
+
+    /** Returns how much memory a request may take on a shard thread. */
+    default long offloadBytesMax(Limits limits) {
+        return limits.shareBytes();
+    }
+
+    /** Returns the data that {@link EarlierState} serves during an offload, or null for none. */
+    default @Nullable Overlay freeze(Overlay overlay) {
+        return null;
+    }
+
+    /**
      * Commits a round. The result completes on any thread when its replies may be sent.
      *
      * @param usedData whether a reply needs the proof that the round's data was current
      */
-    CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData);
+    default CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
+        return committer().commit(effects);
+    }
 
     /**
      * Handles a failed commit.
@@ -63,7 +112,9 @@ public interface Backend {
      * @param distrust see {@link #beginRound}
      * @param endRound must run once on the event loop, now or later
      */
-    void afterFailure(Throwable failure, Runnable distrust, Runnable endRound);
+    default void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {
+        endRound.run();
+    }
 
     /** Returns the errors that replace the dependent replies of a failed round. */
     Function<Outbox.Dependence, String> errorsOf(Throwable failure);

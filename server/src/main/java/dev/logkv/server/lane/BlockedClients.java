@@ -61,7 +61,7 @@ final class BlockedClients {
         }
     }
 
-    private final Lane lane;
+    private final Scheduler lane;
     private final Keyspace keyspace;
     private final Pause pause;
     private final Parking parking;
@@ -79,7 +79,7 @@ final class BlockedClients {
     private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
 
     BlockedClients(
-            Lane lane,
+            Scheduler lane,
             Keyspace keyspace,
             Pause pause,
             Parking parking,

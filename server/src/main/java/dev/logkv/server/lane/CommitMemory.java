@@ -8,13 +8,13 @@ import java.util.concurrent.Executor;
  * bounded, but a node may have many shards whose commits hang, so further rounds wait while the sum
  * is too large.
  */
-public final class CommitMemory {
+final class CommitMemory {
     private final Executor loop;
     private final long bytesMax;
     private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
     private long heldBytes;
 
-    public CommitMemory(Executor loop, long bytesMax) {
+    CommitMemory(Executor loop, long bytesMax) {
         this.loop = loop;
         this.bytesMax = bytesMax;
     }

@@ -1,8 +1,8 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
 import dev.logkv.Range;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.measure.WallClock;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * receipt. After a failover, the leader undoes the pop of every receipt that is left. If the client
  * did get the reply, the element is delivered twice.
  */
-final class Deliveries {
+final class Deliveries implements Chore {
     /** On disk: never change. */
     private static final byte[] PREFIX = Text.bytes("receipt");
 
@@ -55,7 +55,7 @@ final class Deliveries {
         }
     }
 
-    private final Lane lane;
+    private final Outbox outbox;
     private final Keyspace keyspace;
     private final Parking parking;
     private final WallClock clock;
@@ -70,12 +70,17 @@ final class Deliveries {
 
     private boolean needsScan = true;
 
-    Deliveries(Lane lane, Parking parking, WallClock clock, long roundBytesMax) {
-        this.lane = lane;
+    Deliveries(
+            Keyspace keyspace,
+            Outbox outbox,
+            Parking parking,
+            WallClock clock,
+            long roundBytesMax) {
+        this.keyspace = keyspace;
+        this.outbox = outbox;
         this.parking = parking;
         this.clock = clock;
         this.roundBytesMax = roundBytesMax;
-        keyspace = lane.keyspace();
     }
 
     /** Stores a receipt as part of the running command, and returns its key. */
@@ -88,13 +93,12 @@ final class Deliveries {
 
     /** Follows the reply that was just queued. A failed commit leads to a scan instead. */
     void track(Bytes key, Client client) {
-        lane.outbox()
-                .afterCommit(
-                        error -> {
-                            if (error == null) {
-                                committed(key, client);
-                            }
-                        });
+        outbox.afterCommit(
+                error -> {
+                    if (error == null) {
+                        committed(key, client);
+                    }
+                });
     }
 
     private void committed(Bytes key, Client client) {
@@ -111,13 +115,15 @@ final class Deliveries {
      * Learns that the store may have other receipts than this lane knows. Silence confirms nothing
      * then, since the client's attempt to store the element may have failed.
      */
-    void distrust() {
+    @Override
+    public void distrust() {
         sent.values().removeIf(reply -> !reply.hasContinued());
         needsScan = true;
     }
 
-    /** Deletes or undoes the receipts that are due, at the start of a leader's round. */
-    void settle(Dispatcher dispatcher) {
+    /** Deletes or undoes the receipts that are due. */
+    @Override
+    public void beginRound(Dispatcher dispatcher) {
         if (needsScan) {
             needsScan = !run(dispatcher, this::scan);
         }
@@ -151,13 +157,12 @@ final class Deliveries {
                     }
                 });
         if (run(dispatcher, () -> delivered.forEach(key -> state().delete(key.array())))) {
-            lane.outbox()
-                    .afterCommit(
-                            error -> {
-                                if (error == null) {
-                                    delivered.forEach(sent::remove);
-                                }
-                            });
+            outbox.afterCommit(
+                    error -> {
+                        if (error == null) {
+                            delivered.forEach(sent::remove);
+                        }
+                    });
         }
     }
 
@@ -171,13 +176,7 @@ final class Deliveries {
 
     /** Only the work after a change of leader reads, so it may wait for the disk. */
     private boolean run(Dispatcher dispatcher, Runnable work) {
-        try {
-            return dispatcher.runInternal(work);
-        } catch (CacheMiss _) {
-            boolean[] succeeded = {false};
-            parking.readInline(() -> succeeded[0] = dispatcher.runInternal(work));
-            return succeeded[0];
-        }
+        return parking.testInline(() -> dispatcher.runInternal(work));
     }
 
     private BucketView state() {

@@ -35,6 +35,7 @@ import dev.logkv.server.spi.Postponed;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * whether the client waits, and then handles the command's events.
  */
 final class Dispatcher {
-    private final Lane lane;
+    private final Workspace work;
     private final Keyspace keyspace;
     private final Outbox outbox;
     private final Savepoints savepoints;
@@ -51,6 +52,7 @@ final class Dispatcher {
     private final Acl acl;
     private final Pause pause;
     private final Parking parking;
+    private final Executor loop;
     private final CommandTimer timer;
     private final Statistics statistics;
     private final SplittableRandom seeds = new SplittableRandom();
@@ -61,24 +63,25 @@ final class Dispatcher {
     private boolean roundHasWrites;
 
     Dispatcher(
-            Lane lane,
+            Workspace work,
             Savepoints savepoints,
             KeyEvents events,
             Acl acl,
             Pause pause,
             Parking parking,
-            CommandTimer timer,
+            Executor loop,
             Statistics statistics) {
-        this.lane = lane;
+        this.work = work;
         this.savepoints = savepoints;
         this.events = events;
         this.acl = acl;
         this.pause = pause;
         this.parking = parking;
-        this.timer = timer;
+        this.loop = loop;
         this.statistics = statistics;
-        keyspace = lane.keyspace();
-        outbox = lane.outbox();
+        keyspace = work.keyspace();
+        outbox = work.outbox();
+        timer = work.timer();
     }
 
     void beginRound() {
@@ -93,7 +96,7 @@ final class Dispatcher {
 
     /** Makes lookups leave expired keys in place whenever the lane must not write. */
     void updateExpiry() {
-        keyspace.setKeepsExpired(pause.isActive() || lane.isFollower());
+        keyspace.setKeepsExpired(pause.isActive() || work.backend().isFollower());
     }
 
     void dispatch(Client client, Request request) {
@@ -101,7 +104,9 @@ final class Dispatcher {
             // The shard has split since the request was routed.
             case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
                     client.input().hold(new Pending(run, null));
-            case Run run when run.place() == Retry.Place.THREAD && lane.mayOffload(client, run) ->
+            case Run run
+                    when run.place() == Retry.Place.THREAD
+                            && work.offloadRules().mayOffload(client, run) ->
                     awaitThread(client, run);
             case Run run -> run(client, run, null);
             case Request.Gathered(Gather gather) -> outbox.end(client, gather);
@@ -158,7 +163,7 @@ final class Dispatcher {
 
     /** Leaves a request to the next round's offload. */
     private void awaitThread(Client client, Run request) {
-        client.input().hold(new Pending(request, lane));
+        client.input().hold(new Pending(request, work.lane()));
         keyspace.overlay().markRoundFull();
     }
 
@@ -182,7 +187,7 @@ final class Dispatcher {
         long seed = retry == null ? seeds.nextLong() : retry.seed();
         // A command that resumes must run before any other, which could take its element.
         boolean mayPark = readyKey == null && Parking.mayPark(request);
-        var execution = new Execution(lane, savepoints, client, copy, request, seed, mayPark);
+        var execution = new Execution(work, savepoints, client, copy, request, seed, mayPark);
         int from = reply.begin(execution.session().isResp3());
         var call =
                 new Call(
@@ -223,11 +228,8 @@ final class Dispatcher {
     /** Queues an attempt's reply or begins its wait, and handles the keyspace's events. */
     void conclude(Attempt attempt) {
         Execution execution = attempt.execution();
-        if (execution.inlineReads() > 0) {
-            statistics.add(Counter.TOTAL_INLINE_READS, execution.inlineReads());
-        }
         if (attempt.miss() != null) {
-            parking.park(lane, execution, attempt.miss(), attempt.nanos());
+            parking.park(work.rehearsals(), execution, attempt.miss(), attempt.nanos());
             return;
         }
         if (attempt.error() != null) {
@@ -246,7 +248,7 @@ final class Dispatcher {
         if (onLeader != null) {
             client.session().markUsedLeader();
             if (wrote) {
-                client.markWritten(lane.shard());
+                client.markWritten(work.backend().shard());
             }
         }
         Dependence dependence =
@@ -282,7 +284,7 @@ final class Dispatcher {
 
     /** In a cluster, every reply from a leader's data needs a commit, even an error or a null. */
     private @Nullable Dependence dependenceOnLeader(Run request, boolean wrote) {
-        if (request.slot() == Slots.NONE || lane.isFollower()) {
+        if (request.slot() == Slots.NONE || work.backend().isFollower()) {
             return null;
         }
         roundUsedData = true;
@@ -290,7 +292,7 @@ final class Dispatcher {
     }
 
     private void block(Client client, Run request, Wait wait) {
-        lane.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
+        work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
         if (wait.request() != request.arguments()) {
             // Its arguments were resolved from data that may never be committed.
             ClientState begun = client.state();
@@ -310,7 +312,7 @@ final class Dispatcher {
         client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
         Outcome.await(
                 later,
-                lane.loop(),
+                loop,
                 failure -> client.submit(target -> endWait(client, target, later, failure)));
     }
 

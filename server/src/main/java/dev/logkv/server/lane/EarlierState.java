@@ -1,12 +1,13 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Committer;
-import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +18,21 @@ import org.jspecify.annotations.Nullable;
  * @param writer the lane that runs the command
  */
 public record EarlierState(Lane writer, @Nullable LogKV store) implements Backend {
-    private static final Committer NO_DATA = new NoData();
+
+    @Override
+    public boolean ownsStore() {
+        return false;
+    }
 
     @Override
     public Committer committer() {
-        return NO_DATA;
+        return NoData.COMMITTER;
     }
 
     /** At a later time, a key could expire for a read that the command then keeps. */
     @Override
     public long beginRound(long clockMillis, Runnable distrust) {
-        return writer.keyspace().now();
+        return writer.workspace().keyspace().now();
     }
 
     @Override
@@ -45,13 +50,8 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     }
 
     @Override
-    public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
-        return NO_DATA.commit(effects);
-    }
-
-    @Override
-    public void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {
-        endRound.run();
+    public boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {
+        return false;
     }
 
     @Override

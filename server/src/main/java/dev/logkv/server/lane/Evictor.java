@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * rounds delete its victims. The two alternate, so no excess is evicted twice. Writers that outrun
  * either eviction or compaction are held back, as in a write stall.
  */
-final class Evictor {
+final class Evictor implements Chore {
     /** A survey is due when the live data may exceed its limit by this part of the bound. */
     private static final int SURVEY_PART = 64;
 
@@ -50,7 +50,7 @@ final class Evictor {
     /** Writers wait this long for any progress. After that, they fail if they find no room. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Lane lane;
+    private final Scheduler lane;
     private final Keyspace keyspace;
     private final LogKV store;
     private final Committer committer;
@@ -59,6 +59,7 @@ final class Evictor {
     private final Failures failures;
     private final Recency recency;
     private final long bytesMax;
+    private final long roundBytesMax;
     private final ArrayDeque<Victim> victims = new ArrayDeque<>();
     private VictimSearch search;
 
@@ -81,19 +82,20 @@ final class Evictor {
     private long roundNameBytes;
 
     Evictor(
-            Lane lane,
-            Backend backend,
+            Workspace work,
             DiskBound bound,
             Loaders loaders,
             Failures failures,
-            long memoryBytes) {
-        this.lane = lane;
+            long memoryBytes,
+            long roundBytesMax) {
+        this.roundBytesMax = roundBytesMax;
         this.bound = bound;
         this.loaders = loaders;
         this.failures = failures;
-        keyspace = lane.keyspace();
-        store = Objects.requireNonNull(backend.store());
-        committer = backend.committer();
+        lane = work.lane();
+        keyspace = work.keyspace();
+        store = Objects.requireNonNull(work.backend().store());
+        committer = work.backend().committer();
         bytesMax = store.diskBytesMax();
         recency = new Recency(memoryBytes);
         search = newSearch();
@@ -124,8 +126,14 @@ final class Evictor {
                 && store.headroomBytes() + stored - liveBytes > bytes;
     }
 
-    /** Returns for how long writers should be held back; usually 0. */
-    long writeDelayMillis() {
+    /** Eviction continues while writers wait for it, but not while the store itself stalls. */
+    @Override
+    public boolean sweepsInStall() {
+        return committer.writeDelayMillis() == 0;
+    }
+
+    @Override
+    public long writeDelayMillis() {
         long now = System.nanoTime();
         boolean isExempt = lane.isFollower() || isFull;
         boolean hasRoom = isExempt || hasRoom();
@@ -137,8 +145,8 @@ final class Evictor {
         return now - progressNanos < PATIENCE_NANOS ? HOLD_MILLIS : 0;
     }
 
-    /** Accounts for writes that are about to be committed. Returns whether {@link #run} is due. */
-    boolean count(Effects effects) {
+    @Override
+    public boolean count(Effects effects) {
         if (effects.buckets().isEmpty()) {
             return false;
         }
@@ -147,16 +155,18 @@ final class Evictor {
         return !isSurveying && !isFull && excessBytes() >= bytesMax / SURVEY_PART;
     }
 
-    /** Forgets the last survey, because the store may have changed other than by this lane. */
-    void distrust() {
+    /** Forgets the last survey. */
+    @Override
+    public void distrust() {
         victims.clear();
         setLiveBytes(0);
         isFull = false;
         isUrgent = true;
     }
 
-    /** Evicts some keys or starts a survey. Returns whether it should run again at once. */
-    boolean run(Dispatcher dispatcher, long roundBytesMax) {
+    /** Evicts some keys or starts a survey. */
+    @Override
+    public boolean sweep(Dispatcher dispatcher) {
         if (isSurveying) {
             return false;
         }
@@ -171,11 +181,11 @@ final class Evictor {
             return false;
         }
         // The survey has just read what the deletions read.
-        CacheOnly.suspend(() -> evictSome(dispatcher, roundBytesMax));
+        CacheOnly.suspend(() -> evictSome(dispatcher));
         return true;
     }
 
-    private void evictSome(Dispatcher dispatcher, long roundBytesMax) {
+    private void evictSome(Dispatcher dispatcher) {
         roundNameBytes = 0;
         for (int count = 0;
                 count < ROUND_KEYS_MAX

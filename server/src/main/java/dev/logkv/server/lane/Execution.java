@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
 import dev.logkv.server.connection.ClientSession;
@@ -38,7 +39,7 @@ public final class Execution implements ClientCaller {
     /** A request with more commands would take too long to repeat for each read. */
     private static final int PARKING_COMMANDS_MAX = 1 << 14;
 
-    private final Lane lane;
+    private final Workspace work;
     private final Savepoints savepoints;
     private final Client client;
     private final ClientSession session;
@@ -57,10 +58,9 @@ public final class Execution implements ClientCaller {
     private boolean hasWritten;
     private boolean mayPark;
     private int commandCount;
-    private int inlineReads;
 
-    /** Whether it runs on the event loop, but could start again on a shard thread. */
-    private boolean mayMove;
+    /** Whether it is known that it cannot start again on a shard thread. */
+    private boolean mustStay;
 
     /** Where it runs next, if it was postponed for the size of its writes. */
     private @Nullable Place nextPlace;
@@ -80,7 +80,7 @@ public final class Execution implements ClientCaller {
      * Dispatcher#attempt}.
      */
     Execution(
-            Lane lane,
+            Workspace work,
             Savepoints savepoints,
             Client client,
             @Nullable ClientSession copy,
@@ -89,13 +89,14 @@ public final class Execution implements ClientCaller {
             boolean mayPark) {
         this.seed = seed;
         this.mayPark = mayPark;
-        this.lane = lane;
+        this.work = work;
         this.savepoints = savepoints;
         this.client = client;
         this.request = request;
         session = copy == null ? client.session() : copy;
         isOffloaded = copy != null;
-        mayMove = !isOffloaded && request.place() != Place.LOOP && lane.mayOffload(client, request);
+        // EXEC takes its transaction out of the session, so a spill would ask too late.
+        mustStay = runsTransaction() && !mayOffload();
     }
 
     public static Execution of(Call call) {
@@ -144,18 +145,18 @@ public final class Execution implements ClientCaller {
     /** A pop inside a transaction cannot be undone alone. */
     @Override
     public boolean wantsReceipt() {
-        return lane.deliveries() != null && !isNested();
+        return work.deliveries() != null && !isNested();
     }
 
     @Override
     public void keepReceipt(byte[] receipt) {
-        receiptKey = Objects.requireNonNull(lane.deliveries()).store(receipt);
+        receiptKey = Objects.requireNonNull(work.deliveries()).store(receipt);
     }
 
     /** Passes the receipt on, if there is one. The command's reply must have been queued. */
     void trackReceipt() {
         if (receiptKey != null) {
-            Objects.requireNonNull(lane.deliveries()).track(receiptKey, client);
+            Objects.requireNonNull(work.deliveries()).track(receiptKey, client);
         }
     }
 
@@ -203,7 +204,7 @@ public final class Execution implements ClientCaller {
      */
     public void afterCommit(Runnable action) {
         refuseIfNested();
-        lane.outbox().afterCommit(_ -> action.run());
+        work.outbox().afterCommit(_ -> action.run());
     }
 
     /** Runs an action if the current command, or one that encloses it, is undone. */
@@ -216,7 +217,7 @@ public final class Execution implements ClientCaller {
 
     /** Starts a run of a script, which may have the flag {@code allow-oom}. */
     public void beginScript(boolean allowsOom) {
-        script = new SpaceCheck.Script(lane.keyspace(), allowsOom);
+        script = new SpaceCheck.Script(work.keyspace(), allowsOom);
     }
 
     /** Changes statistics or a log, unless the request parks and runs the command again. */
@@ -226,7 +227,7 @@ public final class Execution implements ClientCaller {
 
     /** Makes the client watch a key of this lane; see {@link WatchedKeys#add}. */
     public void watch(Key key, boolean exists, long deadline) {
-        lane.watches().add(client.session().watched(), key, exists, deadline);
+        work.watches().add(client.session().watched(), key, exists, deadline);
     }
 
     /**
@@ -234,7 +235,7 @@ public final class Execution implements ClientCaller {
      * on this node.
      */
     public long publish(Call call, Cluster.Publication publication) {
-        return lane.publisher().publish(call, publication);
+        return work.publisher().publish(call, publication);
     }
 
     @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply() {
@@ -264,17 +265,11 @@ public final class Execution implements ClientCaller {
         return mayPark && commandCount < PARKING_COMMANDS_MAX;
     }
 
-    void countInlineRead() {
-        inlineReads++;
-    }
-
-    int inlineReads() {
-        return inlineReads;
-    }
-
     /** Prepares it for several commits, which must not hold up the event loop's other shards. */
     void beginSpill() {
-        if (mayMove || (isOffloaded && request.place() != Place.THREAD)) {
+        if (isOffloaded
+                ? request.place() != Place.THREAD
+                : !mustStay && (runsTransaction() || mayOffload())) {
             nextPlace = isOffloaded ? Place.LOOP_IF_SMALL : Place.THREAD;
             throw new Postponed();
         }
@@ -324,7 +319,7 @@ public final class Execution implements ClientCaller {
 
     /** Makes the rest of the request read inline, because it cannot be undone and repeated. */
     public void forbidParking() {
-        mayMove = false;
+        mustStay = true;
         mayPark = false;
     }
 
@@ -368,6 +363,16 @@ public final class Execution implements ClientCaller {
         while (undoLog != null && undoLog.size() > count) {
             undoLog.removeLast().run();
         }
+    }
+
+    private boolean runsTransaction() {
+        return request.command().has(Flag.RUNS_TRANSACTION);
+    }
+
+    private boolean mayOffload() {
+        return !isOffloaded
+                && request.place() != Place.LOOP
+                && work.offloadRules().mayOffload(client, request);
     }
 
     private void refuseIfNested() {

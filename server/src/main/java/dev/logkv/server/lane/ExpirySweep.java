@@ -13,15 +13,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Deletes expired keys that no command touches, and the expired fields of hashes. It runs in a
- * round of its own, so its failure never affects a client, and alternates with the clients' rounds
- * while it has a backlog. It skips what it cannot read or delete, and tries that again every
- * minute.
+ * Deletes expired keys that no command touches, and the expired fields of hashes. It skips what it
+ * cannot read or delete, and tries that again every minute.
  *
  * <p>It passes over the keys that miss the cache, has their deletions rehearsed, and continues when
  * those have ended.
  */
-final class ExpirySweep {
+final class ExpirySweep implements Chore {
 
     private static final long RETRY_MILLIS = 60_000;
 
@@ -34,10 +32,10 @@ final class ExpirySweep {
     /** After this many runs in a row that only missed, the next one waits for the disk itself. */
     private static final int FUTILE_RUNS_MAX = 4;
 
-    private final Lane lane;
+    private final Scheduler lane;
     private final Parking parking;
     private final Keyspace keyspace;
-    private final Dispatcher dispatcher;
+    private final Rehearsals rehearsals;
     private final Failures failures;
     private final long bytesMax;
 
@@ -57,27 +55,27 @@ final class ExpirySweep {
     private boolean isLoading;
     private int futileRuns;
 
-    ExpirySweep(
-            Lane lane, Dispatcher dispatcher, Parking parking, Failures failures, long bytesMax) {
-        this.lane = lane;
+    ExpirySweep(Workspace work, Parking parking, Failures failures, long bytesMax) {
+        lane = work.lane();
         this.parking = parking;
-        keyspace = lane.keyspace();
-        this.dispatcher = dispatcher;
+        keyspace = work.keyspace();
+        rehearsals = work.rehearsals();
         this.failures = failures;
         this.bytesMax = bytesMax;
         Arrays.fill(skipped, Bytes.EMPTY);
     }
 
-    /** Deletes a bounded number of keys. Returns whether it should run again at once. */
-    boolean run() {
+    /** Deletes a bounded number of keys. */
+    @Override
+    public boolean sweep(Dispatcher dispatcher) {
         if (isLoading) {
             return false;
         }
         reads.clear();
         if (futileRuns < FUTILE_RUNS_MAX) {
-            sweepAll();
+            sweepAll(dispatcher);
         } else {
-            parking.readInline(this::sweepAll);
+            parking.readInline(() -> sweepAll(dispatcher));
         }
         futileRuns = reads.isEmpty() || keyspace.overlay().bytes() > 0 ? 0 : futileRuns + 1;
         if (reads.isEmpty()) {
@@ -93,7 +91,7 @@ final class ExpirySweep {
         lane.scheduleSweep();
     }
 
-    private void sweepAll() {
+    private void sweepAll(Dispatcher dispatcher) {
         if (!interrupted && Math.abs(keyspace.now() - retriedMillis) >= RETRY_MILLIS) {
             retriedMillis = keyspace.now();
             Arrays.fill(skipped, Bytes.EMPTY);
@@ -102,16 +100,16 @@ final class ExpirySweep {
         nameBytes = 0;
         interrupted = false;
         for (int i = 0; i < keyspace.databaseCount() && !interrupted; i++) {
-            sweep(keyspace.database(nextDatabase));
+            sweepDatabase(dispatcher, keyspace.database(nextDatabase));
             nextDatabase = (nextDatabase + 1) % keyspace.databaseCount();
         }
         previousRunMillis = keyspace.now();
     }
 
-    private void sweep(Database database) {
+    private void sweepDatabase(Dispatcher dispatcher, Database database) {
         int index = database.index();
         try {
-            database.visitDue(skipped[index], due -> expire(database, due));
+            database.visitDue(skipped[index], due -> expire(dispatcher, database, due));
         } catch (CacheMiss miss) {
             byte[] after = skipped[index];
             int[] left = {KEYS_MAX};
@@ -124,7 +122,7 @@ final class ExpirySweep {
     }
 
     /** The names count too: the events retain them, and a long one is not part of the writes. */
-    private boolean expire(Database database, byte[] due) {
+    private boolean expire(Dispatcher dispatcher, Database database, byte[] due) {
         int index = database.index();
         try {
             // Skipping the entry would also skip those before it that have missed.
@@ -148,6 +146,6 @@ final class ExpirySweep {
     }
 
     private void rehearse(CacheMiss miss, Consumer<Keyspace> work) {
-        reads.add(lane.rehearsals().after(miss, work));
+        reads.add(rehearsals.after(miss, work));
     }
 }

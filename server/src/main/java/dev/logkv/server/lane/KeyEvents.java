@@ -1,10 +1,8 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Client;
-import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
-import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.node.Failures;
@@ -14,11 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes the events of a command that has ended to the parts of the server that observe keys. */
 record KeyEvents(
-        Keyspace keyspace,
-        Outbox outbox,
-        Watches watches,
-        BlockedClients blocked,
-        Publisher publisher,
+        Workspace work,
         Tracking tracking,
         Parking parking,
         Statistics statistics,
@@ -30,46 +24,48 @@ record KeyEvents(
      * @param origin the client whose command caused them, or null for the server's own work
      */
     void handle(@Nullable Client origin) {
-        List<KeyEvent> events = keyspace.events();
+        List<KeyEvent> events = work.keyspace().events();
         for (int i = 0; i < events.size(); i++) {
             switch (events.get(i)) {
                 case KeyEvent.Modified(Key key) -> {
                     // An expiry, whose notification follows, is not the client's own change.
                     boolean expired = i + 1 < events.size() && isExpiry(events.get(i + 1));
-                    watches.modified(key);
-                    blocked.modified(key);
-                    tracking.modified(key, expired ? null : origin, outbox);
+                    work.watches().modified(key);
+                    work.blocked().modified(key);
+                    tracking.modified(key, expired ? null : origin, work.outbox());
                 }
                 case KeyEvent.FieldsExpired(long count) ->
                         statistics.add(Counter.EXPIRED_SUBKEYS, count);
-                case KeyEvent.Signaled(Key key) -> blocked.modified(key);
+                case KeyEvent.Signaled(Key key) -> work.blocked().modified(key);
                 case KeyEvent.Replaced(int database) -> {
                     // Nothing can spill into a range whose deletion is pending.
-                    keyspace.overlay().markRoundFull();
-                    watches.replaced(database, this::exists);
-                    blocked.replaced(database);
+                    work.keyspace().overlay().markRoundFull();
+                    work.watches().replaced(database, this::exists);
+                    work.blocked().replaced(database);
                     tracking.replaced();
                 }
                 case KeyEvent.Notification notification -> {
                     statistics.add(Counter.EXPIRED_KEYS, isExpiry(notification) ? 1 : 0);
                     statistics.add(Counter.EVICTED_KEYS, notification.eventClass() == 'e' ? 1 : 0);
-                    publisher.notify(notification);
+                    work.publisher().notify(notification);
                 }
                 case KeyEvent.Deferred(Runnable action) -> action.run();
             }
         }
         events.clear();
-        tracking.afterEvents(outbox);
+        tracking.afterEvents(work.outbox());
     }
 
     /** Returns whether handling an event may do anything. A shard thread may call this. */
     boolean isObserved(KeyEvent event) {
         return switch (event) {
             case KeyEvent.Modified(Key key) ->
-                    tracking.isActive() || watches.has(key) || blocked.mayWake(event);
+                    tracking.isActive() || work.watches().has(key) || work.blocked().mayWake(event);
             case KeyEvent.Notification(char eventClass, _, _) ->
-                    eventClass == 'x' || eventClass == 'e' || publisher.announces(eventClass);
-            case KeyEvent.Signaled _ -> blocked.mayWake(event);
+                    eventClass == 'x'
+                            || eventClass == 'e'
+                            || work.publisher().announces(eventClass);
+            case KeyEvent.Signaled _ -> work.blocked().mayWake(event);
             default -> true;
         };
     }
@@ -79,7 +75,7 @@ record KeyEvents(
         try {
             // The command has ended, so it can no longer be undone and parked.
             return parking.testInline(
-                    () -> keyspace.database(key.database()).peek(key.name()).exists());
+                    () -> work.keyspace().database(key.database()).peek(key.name()).exists());
         } catch (RuntimeException e) {
             failures.ofCommand(e);
             return false;

@@ -1,41 +1,38 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Limits;
 import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Committer;
-import dev.logkv.server.spi.Effects;
-import java.util.concurrent.CompletableFuture;
+import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.storage.Overlay;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** The backend of a lane that alone changes its data, so that a read needs no confirmation. */
-public record LocalBackend(@Nullable LogKV store, Committer committer, Failures failures)
-        implements Backend {
+/**
+ * The backend of a standalone server. It alone changes its data, so a read needs no confirmation.
+ */
+public record LocalBackend(LogKV store, Committer committer, Failures failures) implements Backend {
 
-    /** Returns the backend of a home lane in a cluster, whose rounds succeed at once. */
-    public static LocalBackend withoutData(Failures failures) {
-        return new LocalBackend(null, new NoData(), failures);
+    /** Only the threads of a cluster have interpreters. */
+    @Override
+    public boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {
+        return request.runsOnCopy(session)
+                && !request.runs(session, each -> each.has(Flag.RUNS_SCRIPT));
+    }
+
+    /** There is only one offload. At the limit itself, the event loop gives the error. */
+    @Override
+    public long offloadBytesMax(Limits limits) {
+        return limits.commandBytesMax() - 1;
     }
 
     @Override
-    public long beginRound(long clockMillis, Runnable distrust) {
-        return clockMillis;
-    }
-
-    @Override
-    public boolean isFollower() {
-        return false;
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
-        return committer.commit(effects);
-    }
-
-    @Override
-    public void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {
-        endRound.run();
+    public Overlay freeze(Overlay overlay) {
+        return overlay.freeze();
     }
 
     @Override

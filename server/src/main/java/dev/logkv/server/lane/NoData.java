@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The committer of rounds without data, which succeed at once. */
 final class NoData implements Committer {
+    static final Committer COMMITTER = new NoData();
+
     @Override
     public long bytesMax() {
         return Long.MAX_VALUE;

@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheOnly;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Branch;
@@ -14,6 +15,7 @@ import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Shortage;
+import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,11 +58,13 @@ final class Offload {
         }
     }
 
-    private final Lane lane;
+    private final Workspace work;
+    private final OffloadRules rules;
     private final Keyspace keyspace;
     private final Dispatcher dispatcher;
     private final Tally tally;
     private final CommandTimer timer;
+    private final CommitMemory memory;
     private final Clients clients;
     private final Failures failures;
     private final long shareBytes;
@@ -70,24 +74,27 @@ final class Offload {
     /** The size of the round's messages, if each event becomes one. */
     private long messageBytes;
 
+    private @Nullable Overlay earlierState;
+
     Offload(
-            Lane lane,
+            Workspace work,
             Dispatcher dispatcher,
             Tally tally,
-            CommandTimer timer,
+            CommitMemory memory,
             Clients clients,
             Failures failures,
-            long shareBytes,
             long roundBytesMax) {
-        this.lane = lane;
+        this.work = work;
         this.dispatcher = dispatcher;
         this.tally = tally;
-        this.timer = timer;
+        this.memory = memory;
         this.clients = clients;
         this.failures = failures;
         this.roundBytesMax = roundBytesMax;
-        keyspace = lane.keyspace();
-        this.shareBytes = shareBytes;
+        keyspace = work.keyspace();
+        rules = work.offloadRules();
+        timer = work.timer();
+        shareBytes = work.backend().offloadBytesMax(clients.limits());
     }
 
     boolean isEmpty() {
@@ -104,17 +111,17 @@ final class Offload {
      */
     boolean takes(Client client, Run request) {
         return turns.isEmpty()
-                ? lane.prefersThread(request) && lane.mayOffload(client, request)
+                ? rules.prefersThread(request) && rules.mayOffload(client, request)
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
 
     /** Adds an admitted request and some that follow it, and returns how many the thread gets. */
     int add(Client client, long queuedNanos, Run first, int countMax) {
         var turn = new Turn(client, queuedNanos);
-        client.input().hold(new Pending(first, lane));
+        client.input().hold(new Pending(first, work.lane()));
         if (first.place() != Retry.Place.LOOP
                 && first.place() != Retry.Place.LOOP_IF_SMALL
-                && lane.isLocal(client, first)) {
+                && rules.isLocal(client, first)) {
             Branch branch = client.branch();
             turn.replyBytesLeft = branch == null ? Long.MAX_VALUE : branch.roomBytes();
             turn.session = client.session().copy();
@@ -123,7 +130,7 @@ final class Offload {
                     .peek(
                             countMax - 1,
                             arguments -> {
-                                Run next = client.admitEarly(lane, first, arguments);
+                                Run next = client.admitEarly(work.lane(), first, arguments);
                                 turn.isCut = next == null;
                                 return next != null && turn.requests.add(next);
                             });
@@ -132,8 +139,9 @@ final class Offload {
         return turn.requests.size();
     }
 
-    /** Prepares the lane for {@link #run}. */
-    void begin() {
+    /** Passes the lane to a shard thread. The continuation runs on the event loop afterwards. */
+    void start(Runnable continuation) {
+        memory.hold(clients.limits().shareBytes());
         for (Turn turn : turns) {
             if (turn.client.hasEnded()) {
                 turn.requests.clear(); // it may have been told that they were refused
@@ -142,11 +150,32 @@ final class Offload {
         dispatcher.updateExpiry();
         keyspace.overlay().postponeAbove(shareBytes);
         tally.beginOffload();
-        messageBytes = lane.outbox().bytes() - lane.outbox().replies().position();
+        messageBytes = work.outbox().bytes() - work.outbox().replies().position();
+        try {
+            earlierState = work.backend().freeze(keyspace.overlay());
+        } catch (RuntimeException | Error e) {
+            failures.ofCommand(e); // the reads then wait
+        }
+        rules.threads().run(() -> CacheOnly.run(this::run), continuation);
+    }
+
+    /** Implements {@link Lane#earlierState}. */
+    @Nullable Overlay earlierState() {
+        return earlierState;
+    }
+
+    /** Releases what was held while the thread ran. */
+    void release() {
+        memory.release(clients.limits().shareBytes());
+        Overlay earlier = earlierState;
+        earlierState = null;
+        if (earlier != null) {
+            var _ = earlier.drain();
+        }
     }
 
     /** Attempts requests until the round is full. This alone runs on the shard thread. */
-    void run() {
+    private void run() {
         long startNanos = timer.restart();
         int count = 0;
         for (Turn turn : turns) {
@@ -169,7 +198,7 @@ final class Offload {
         }
     }
 
-    /** Reverses {@link #begin}, and returns the turns, which the caller must conclude. */
+    /** Takes the lane back, and returns the turns, which the caller must conclude. */
     List<Turn> end() {
         keyspace.overlay().postponeAbove(Long.MAX_VALUE);
         try {
@@ -216,7 +245,7 @@ final class Offload {
             client.session().setLastCommand(command);
         }
         if (attempt.isPostponed()) {
-            client.input().hold(new Pending(attempt.execution().postponed(), lane));
+            client.input().hold(new Pending(attempt.execution().postponed(), work.lane()));
             return false;
         }
         if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
@@ -246,7 +275,7 @@ final class Offload {
     /** A blocked client must be served before the next command, which could take its element. */
     private boolean wakesClient(Result result) {
         for (KeyEvent event : result.events()) {
-            if (lane.blocked().mayWake(event)) {
+            if (work.blocked().mayWake(event)) {
                 return true;
             }
         }
@@ -257,6 +286,6 @@ final class Offload {
         return Turns.hasTime(count, timer.nanos() - startNanos, clients.limits().roundNanosMax())
                 && keyspace.overlay().bytes() < roundBytesMax
                 && !keyspace.overlay().isRoundFull()
-                && lane.outbox().replies().position() + messageBytes < roundBytesMax;
+                && work.outbox().replies().position() + messageBytes < roundBytesMax;
     }
 }

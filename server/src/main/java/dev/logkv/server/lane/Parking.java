@@ -11,7 +11,6 @@ import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
-import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import java.util.HashMap;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Lets requests wait for the disk outside the event loop. All lanes share it. It decides whether a
  * request may park and what is loaded for it; the package comment has the argument.
  */
-public final class Parking {
+final class Parking {
     /** A rehearsal loads all that a command reads, so it misses again only after an eviction. */
     private static final int PARKS_MAX = 4;
 
@@ -65,7 +64,7 @@ public final class Parking {
      * @param syncs whether commits wait for an fsync, which all retries should then share
      * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
      */
-    public Parking(
+    Parking(
             ScheduledExecutorService loop,
             CommandTable commands,
             Statistics statistics,
@@ -80,17 +79,8 @@ public final class Parking {
         readsMax = Math.min(commandBytesMax / 8 / READ_BYTES, READS_MAX);
     }
 
-    /** Waits for the reads in flight, and ends the threads. Any thread may call this. */
-    public void close() {
-        loaders.close();
-    }
-
     Loaders loaders() {
         return loaders;
-    }
-
-    Rehearsals rehearsalsOf(Keyspace keyspace, Backend backend) {
-        return new Rehearsals(keyspace, backend, loaders, commandBytesMax);
     }
 
     /** Returns whether a request may be undone and parked if it misses. */
@@ -108,12 +98,12 @@ public final class Parking {
      *
      * @param execution the attempt, which has been undone
      */
-    void park(Lane lane, Execution execution, CacheMiss miss, long attemptNanos) {
+    void park(Rehearsals rehearsals, Execution execution, CacheMiss miss, long attemptNanos) {
         Client client = execution.client();
         Run request = execution.request();
         Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
         var prefetch = new Prefetch(client, commands, laneOfKey, readsMax);
-        addMissed(prefetch, lane, execution.missed(), miss, retry, nests(request));
+        addMissed(prefetch, rehearsals, execution.missed(), miss, retry, nests(request));
         if (retry.parks() == 0 && request.command().has(Flag.RUNS_TRANSACTION)) {
             prefetch.addTransaction();
         } else if (retry.parks() == 0 && request.command().has(Flag.RUNS_SCRIPT)) {
@@ -136,13 +126,16 @@ public final class Parking {
         client.beginWait(new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));
     }
 
-    /** Runs what has missed and cannot park. Every client waits for its reads. */
+    /** Runs what has missed and cannot park, on any thread. All of its lane wait for its reads. */
     void readInline(Runnable work) {
-        statistics.add(Counter.TOTAL_INLINE_READS, 1);
+        statistics.addInlineRead();
         CacheOnly.suspend(work);
     }
 
-    /** Evaluates a condition without side effects, and {@linkplain #readInline waits} if needed. */
+    /**
+     * Evaluates a condition that a miss leaves without effect, and {@linkplain #readInline waits}
+     * if needed.
+     */
     boolean testInline(BooleanSupplier condition) {
         try {
             return condition.getAsBoolean();
@@ -155,7 +148,12 @@ public final class Parking {
 
     /** The missing block alone is the cheapest guess, and is right for most point reads. */
     private void addMissed(
-            Prefetch prefetch, Lane lane, Step step, CacheMiss miss, Retry retry, boolean nested) {
+            Prefetch prefetch,
+            Rehearsals rehearsals,
+            Step step,
+            CacheMiss miss,
+            Retry retry,
+            boolean nested) {
         List<byte[]> keys = step.keys();
         boolean isFirst = retry.parks() == 0 && !nested;
         boolean isPlain = keys.size() == 1 && !nested;
@@ -166,7 +164,7 @@ public final class Parking {
                 !isFirst || keys.isEmpty() || (isPlain ? isEager(step) : !step.isShallow());
         prefetch.add(
                 rehearses && step.isRehearsable()
-                        ? lane.rehearsals().after(miss, step, retry::giveUp)
+                        ? rehearsals.after(miss, step, retry::giveUp)
                         : miss::load);
         if (keys.size() > 1) {
             prefetch.addKeys(step.database(), keys);

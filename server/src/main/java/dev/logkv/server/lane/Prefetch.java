@@ -53,7 +53,7 @@ final class Prefetch {
         for (int i = 0; i < names.size() && reads.size() < readsMax; i++) {
             Lane lane = laneOfKey.apply(names.get(i));
             if (lane != null && !lane.isOffloaded()) {
-                reads.add(lane.rehearsals().lookUp(keysDatabase, names.get(i)));
+                reads.add(lane.workspace().rehearsals().lookUp(keysDatabase, names.get(i)));
             }
         }
     }
@@ -120,7 +120,7 @@ final class Prefetch {
     private void addRehearsal(byte[] routedBy, Step step) {
         Lane lane = laneOfKey.apply(routedBy);
         if (lane != null && !lane.isOffloaded()) {
-            reads.add(lane.rehearsals().ahead(step));
+            reads.add(lane.workspace().rehearsals().ahead(step));
         }
     }
 

@@ -41,6 +41,7 @@ final class Savepoints {
     private final Outbox outbox;
     private final Acl acl;
     private final Tracking tracking;
+    private final Parking parking;
     private final CommandTimer timer;
     private final Tally tally;
     private final Executor recorder = this::record;
@@ -48,26 +49,25 @@ final class Savepoints {
     private final Failures failures;
 
     Savepoints(
-            Keyspace keyspace,
+            Workspace work,
             @Nullable Evictor evictor,
-            Backend backend,
             UndoLog undoLog,
-            Outbox outbox,
             Acl acl,
             Tracking tracking,
-            CommandTimer timer,
+            Parking parking,
             Tally tally,
             Statistics statistics,
             Failures failures) {
-        this.keyspace = keyspace;
+        keyspace = work.keyspace();
+        backend = work.backend();
+        outbox = work.outbox();
+        timer = work.timer();
         space = new SpaceCheck(backend, evictor, keyspace);
         reads = new DeferredReads(keyspace, outbox.replies(), failures);
-        this.backend = backend;
         this.undoLog = undoLog;
-        this.outbox = outbox;
         this.acl = acl;
         this.tracking = tracking;
-        this.timer = timer;
+        this.parking = parking;
         this.tally = tally;
         this.statistics = statistics;
         this.failures = failures;
@@ -99,8 +99,7 @@ final class Savepoints {
             tally.discard();
             return miss;
         }
-        execution.countInlineRead();
-        CacheOnly.suspend(() -> attempt(execution, call, seed, false));
+        parking.readInline(() -> attempt(execution, call, seed, false));
         return null;
     }
 

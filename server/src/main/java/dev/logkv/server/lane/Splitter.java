@@ -15,6 +15,7 @@ import dev.logkv.server.spi.Splitting.Leftovers;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Overlay;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A loader does the reading, and the sweep's rounds do the writing. Nothing is remembered but
  * what is in the store, so a new leader continues by itself.
  */
-final class Splitter {
+final class Splitter implements Chore {
     private record Progress(int keys, List<Effects.Changes> deletions) {}
 
-    private final Lane lane;
+    private final Scheduler lane;
     private final Keyspace keyspace;
     private final LogKV store;
     private final Splitting shard;
@@ -39,22 +40,19 @@ final class Splitter {
     private final long stepBytesMax;
     private @Nullable Census census;
     private @Nullable CompletableFuture<Progress> loading;
-    private boolean hasSplit;
 
-    Splitter(Lane lane, LogKV store, Splitting shard, Loaders loaders, long stepBytesMax) {
-        this.lane = lane;
-        this.store = store;
+    Splitter(Workspace work, Splitting shard, Loaders loaders, long stepBytesMax) {
         this.shard = shard;
         this.loaders = loaders;
         this.stepBytesMax = stepBytesMax;
-        keyspace = lane.keyspace();
+        lane = work.lane();
+        keyspace = work.keyspace();
+        store = Objects.requireNonNull(work.backend().store());
     }
 
-    /**
-     * Takes the next step at the start of a round. Returns false if the round may write no more.
-     */
-    boolean run(Dispatcher dispatcher) {
-        hasSplit = false;
+    /** Takes the next step, unless the round has other writes. */
+    @Override
+    public boolean sweep(Dispatcher dispatcher) {
         if (shard.leftovers() == Leftovers.NONE && shard.wanted() == null) {
             reset();
         } else if (keyspace.overlay().bytes() == 0 && (loading == null || loading.isDone())) {
@@ -65,18 +63,18 @@ final class Splitter {
                         }
                     });
         }
-        return !hasSplit;
-    }
-
-    /** Returns whether the next step can follow the round that has just run. */
-    boolean isDue() {
         return loading == null
+                && !keyspace.overlay().isRoundFull()
                 && shard.leftovers() == Leftovers.DATA
                 && keyspace.overlay().bytes() > 0;
     }
 
-    /** Starts over, as it must if the store may have changed other than by this lane. */
-    void reset() {
+    @Override
+    public void distrust() {
+        reset();
+    }
+
+    private void reset() {
         if (census != null) {
             census.end(loading);
         }
@@ -133,7 +131,7 @@ final class Splitter {
         Census.conclude(child, counts);
         Census.conclude(keyspace, keyspace.database(0).counts().minus(counts));
         shard.splitWithRound(slots, child.overlay().drain().buckets());
-        hasSplit = true;
+        keyspace.overlay().markRoundFull();
     }
 
     private void dropForeignData(@Nullable Progress progress) {

@@ -55,27 +55,25 @@ final class Turns {
     private boolean hasOffloaded;
 
     Turns(
-            Lane lane,
+            Workspace work,
             Dispatcher dispatcher,
             Offload offload,
             Clients clients,
             Failures failures,
-            CommandTimer timer,
             RoundTimer roundTimer,
-            long roundNanosMax,
             long roundBytesMax) {
-        this.lane = lane;
         this.dispatcher = dispatcher;
         this.offload = offload;
         this.clients = clients;
         this.failures = failures;
-        this.timer = timer;
         this.roundTimer = roundTimer;
-        this.roundNanosMax = roundNanosMax;
         this.roundBytesMax = roundBytesMax;
-        overlay = lane.keyspace().overlay();
-        outbox = lane.outbox();
-        blocked = lane.blocked();
+        roundNanosMax = clients.limits().roundNanosMax();
+        lane = work.lane();
+        timer = work.timer();
+        overlay = work.keyspace().overlay();
+        outbox = work.outbox();
+        blocked = work.blocked();
     }
 
     void add(Client client) {

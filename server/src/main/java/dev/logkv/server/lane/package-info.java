@@ -20,6 +20,10 @@
  *   <li>The outbox sends the replies.
  * </ol>
  *
+ * <p>{@code Lane} schedules the rounds, {@code Round} has their stages, and {@code LaneFactory}
+ * builds both. In a <i>sweep</i>, the first step runs the server's own {@code Chores} instead of
+ * clients: eviction, splits and expiry.
+ *
  * <p>Commands are thus serial, and {@code INCR}, {@code EXEC} and scripts need no locks or retries.
  * Rounds do not overlap, because the next one would read writes whose commit can still fail. A
  * command that writes more than fits into a commit after a full round <i>spills</i> to the store,

@@ -10,9 +10,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's counters and gauges. Only the event loop writes them, with opaque stores, which cost
- * no more than plain ones. Any thread may read them without waiting; two values need not be from
- * the same point in time. {@code CONFIG RESETSTAT} sets the counters to zero.
+ * The server's counters and gauges. With one exception, only the event loop writes them, with
+ * opaque stores, which cost no more than plain ones. Any thread may read them without waiting; two
+ * values need not be from the same point in time. {@code CONFIG RESETSTAT} sets the counters to
+ * zero.
  */
 public final class Statistics {
 
@@ -139,6 +140,11 @@ public final class Statistics {
                 get(Counter.TOTAL_COMMANDS_PROCESSED),
                 get(Counter.TOTAL_NET_INPUT_BYTES),
                 get(Counter.TOTAL_NET_OUTPUT_BYTES));
+    }
+
+    /** Counts an inline read. Unlike the other counters, any thread may change this one. */
+    public void addInlineRead() {
+        counters.incrementAndGet(indexOf(Counter.TOTAL_INLINE_READS));
     }
 
     public long get(Counter counter) {

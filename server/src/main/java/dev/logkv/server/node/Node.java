@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all lanes of a server share. It exists for wiring: the constructors of the server
- * and of a lane take it apart, and give each class only what it uses.
+ * The state that all lanes of a server share. It exists for wiring: the server and the factory of
+ * lanes take it apart, and give each class only what it uses.
  *
  * @param loop the event loop, to which all of this is confined unless a method says otherwise
  * @param cluster null for a standalone server

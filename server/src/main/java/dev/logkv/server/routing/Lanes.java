@@ -8,10 +8,9 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
-import dev.logkv.server.lane.CommitMemory;
 import dev.logkv.server.lane.EarlierState;
 import dev.logkv.server.lane.Lane;
-import dev.logkv.server.lane.Parking;
+import dev.logkv.server.lane.LaneFactory;
 import dev.logkv.server.lane.ShardThreads;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Stores;
@@ -55,8 +54,7 @@ public final class Lanes {
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
     // A restart replaces these.
-    private CommitMemory memory;
-    private Parking parking;
+    private LaneFactory factory;
     private Lane home;
 
     /** Null until a standalone server serves reads beside a large command. */
@@ -99,18 +97,9 @@ public final class Lanes {
     }
 
     private void createHome() {
-        int commandBytesMax = node.limits().commandBytesMax();
         boolean syncs = node.cluster() != null || homeBackend.committer().syncs();
-        memory = new CommitMemory(node.loop(), commandBytesMax);
-        parking =
-                new Parking(
-                        node.loop(),
-                        commands,
-                        node.statistics(),
-                        commandBytesMax,
-                        syncs,
-                        this::ofKey);
-        home = new Lane(node, homeBackend, memory, parking, threads, null, this::becameIdle);
+        factory = new LaneFactory(node, commands, threads, syncs, this::ofKey);
+        home = factory.create(homeBackend, null, this::becameIdle);
         all.add(home);
     }
 
@@ -161,7 +150,7 @@ public final class Lanes {
      */
     public void restart() {
         threads.awaitIdle();
-        parking.close();
+        factory.close();
         if (readers != null) {
             readers.discard();
             readers = null;
@@ -184,7 +173,7 @@ public final class Lanes {
     public void close() {
         node.clients().close();
         threads.close();
-        parking.close();
+        factory.close();
     }
 
     /** Implements {@link Cluster.Observer#objectionToSplit}, on any thread. */
@@ -216,15 +205,7 @@ public final class Lanes {
             return home;
         }
         if (readers == null) {
-            readers =
-                    new Lane(
-                            node,
-                            new EarlierState(home, store),
-                            memory,
-                            parking,
-                            threads,
-                            home,
-                            _ -> {});
+            readers = factory.create(new EarlierState(home, store), home, _ -> {});
         }
         return readers;
     }
@@ -249,8 +230,13 @@ public final class Lanes {
     }
 
     void attach(Replica replica) {
-        var backend = new ReplicaBackend(replica, Objects.requireNonNull(leaders), node.failures());
-        var lane = new Lane(node, backend, memory, parking, threads, home, this::becameIdle);
+        var backend =
+                new ReplicaBackend(
+                        replica,
+                        Objects.requireNonNull(node.cluster()),
+                        Objects.requireNonNull(leaders),
+                        node.failures());
+        var lane = factory.create(backend, home, this::becameIdle);
         if (stopping) {
             lane.stop();
         }

@@ -6,12 +6,14 @@ import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
+import dev.logkv.server.spi.Topology;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 /** The backend of a replica's lane: whether its rounds lead the shard, and what failures mean. */
 final class ReplicaBackend implements Backend {
     private final Replica replica;
+    private final Cluster cluster;
     private final Leaders leaders;
     private final Failures failures;
     private Replica.@Nullable Lead lead;
     private boolean attached = true;
 
-    ReplicaBackend(Replica replica, Leaders leaders, Failures failures) {
+    ReplicaBackend(Replica replica, Cluster cluster, Leaders leaders, Failures failures) {
         this.replica = replica;
+        this.cluster = cluster;
         this.leaders = leaders;
         this.failures = failures;
     }
@@ -71,6 +75,11 @@ final class ReplicaBackend implements Backend {
     @Override
     public boolean isFollower() {
         return lead == null;
+    }
+
+    @Override
+    public Topology topology() {
+        return cluster.topology();
     }
 
     @Override

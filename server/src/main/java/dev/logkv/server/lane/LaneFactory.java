@@ -1,0 +1,207 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.node.Node;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Splitting;
+import dev.logkv.server.storage.Overlay;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Builds lanes from their parts, and has what only lanes share. */
+public final class LaneFactory {
+    /** A round ends after the command whose writes or replies reach this size. */
+    private static final long ROUND_BYTES_MAX = 1 << 20;
+
+    // The capacity that the reply buffer keeps between rounds. A node may have many shards.
+    private static final int HOME_BUFFER_BYTES = 4 << 20;
+    private static final int SHARD_BUFFER_BYTES = 64 << 10;
+
+    private final Node node;
+    private final ShardThreads threads;
+    private final int commandBytesMax;
+    private final CommitMemory memory;
+    private final Parking parking;
+
+    /**
+     * Creates it, without any threads yet.
+     *
+     * @param syncs whether commits wait for an fsync
+     * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
+     */
+    public LaneFactory(
+            Node node,
+            CommandTable commands,
+            ShardThreads threads,
+            boolean syncs,
+            Function<byte[], @Nullable Lane> laneOfKey) {
+        this.node = node;
+        this.threads = threads;
+        commandBytesMax = node.limits().commandBytesMax();
+        memory = new CommitMemory(node.loop(), commandBytesMax);
+        parking =
+                new Parking(
+                        node.loop(),
+                        commands,
+                        node.statistics(),
+                        commandBytesMax,
+                        syncs,
+                        laneOfKey);
+    }
+
+    /**
+     * Creates a lane.
+     *
+     * @param home the server's first lane, or null if this is it
+     * @param onIdle learns that a round has ended, and no other is due
+     */
+    public Lane create(Backend backend, @Nullable Lane home, Consumer<Lane> onIdle) {
+        return new Lane(
+                node.loop(),
+                node.clients(),
+                node.failures(),
+                home == null ? null : memory,
+                onIdle,
+                lane -> assemble(lane, backend, home));
+    }
+
+    /** Waits for the disk reads in flight, and ends their threads. Any thread may call this. */
+    public void close() {
+        parking.loaders().close();
+    }
+
+    private Lane.Parts assemble(Lane lane, Backend backend, @Nullable Lane home) {
+        Statistics statistics = node.statistics();
+        Failures failures = node.failures();
+        // A command may start in an almost full round, and the two must fit into one commit.
+        long commitBytesMax = backend.committer().bytesMax();
+        long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
+        long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
+        var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
+        Workspace work = workspace(lane, backend, home, overlay, roundBytesMax);
+        Evictor evictor = evictor(work, roundBytesMax);
+        var undoLog = new UndoLog(backend, evictor, overlay, failures, statistics);
+        var events = new KeyEvents(work, node.tracking(), parking, statistics, failures);
+        work.keyspace().keepEventsIf(events::isObserved);
+        var tally = new Tally(statistics, node.slowLog(), node.monitors());
+        var savepoints =
+                new Savepoints(
+                        work,
+                        evictor,
+                        undoLog,
+                        node.acl(),
+                        node.tracking(),
+                        parking,
+                        tally,
+                        statistics,
+                        failures);
+        var dispatcher =
+                new Dispatcher(
+                        work,
+                        savepoints,
+                        events,
+                        node.acl(),
+                        node.pause(),
+                        parking,
+                        node.loop(),
+                        statistics);
+        var offload =
+                new Offload(
+                        work, dispatcher, tally, memory, node.clients(), failures, roundBytesMax);
+        var timer = new RoundTimer(statistics);
+        var turns =
+                new Turns(
+                        work, dispatcher, offload, node.clients(), failures, timer, roundBytesMax);
+        var chores =
+                new Chores(chores(work, evictor, roundBytesMax), work, dispatcher, node.pause());
+        var shared = new Round.Shared(node.clock(), statistics, node.pause(), parking, memory);
+        Runnable invalidate = () -> invalidateCaches(Objects.requireNonNullElse(home, lane));
+        var round =
+                new Round(
+                        work,
+                        dispatcher,
+                        turns,
+                        chores,
+                        undoLog,
+                        timer,
+                        shared,
+                        marginBytes,
+                        invalidate);
+        return new Lane.Parts(work, turns, chores, offload, round);
+    }
+
+    private Workspace workspace(
+            Scheduler lane,
+            Backend backend,
+            @Nullable Lane home,
+            Overlay overlay,
+            long roundBytesMax) {
+        var keyspace = new Keyspace(overlay, new SplittableRandom(), backend.shardCount());
+        keyspace.setRoomCheck(() -> backend.committer().hasRoomFor(ROUND_BYTES_MAX));
+        boolean isHome = home == null;
+        boolean isSentinel = node.sentinelName() != null;
+        var replies =
+                new ReplyBuffer(commandBytesMax, isHome ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES);
+        var outbox =
+                new Outbox(lane, node.clients(), node.statistics(), replies, isHome, isSentinel);
+        return new Workspace(
+                lane,
+                backend,
+                keyspace,
+                outbox,
+                new Watches(),
+                new BlockedClients(lane, keyspace, node.pause(), parking, node.loop()),
+                new Publisher(node.pubSub(), node.cluster(), outbox, home),
+                new Rehearsals(keyspace, backend, parking.loaders(), commandBytesMax),
+                new OffloadRules(backend, keyspace, threads, node.monitors(), node.pause()),
+                new CommandTimer(),
+                isSentinel && !isHome
+                        ? new Deliveries(keyspace, outbox, parking, node.clock(), roundBytesMax)
+                        : null);
+    }
+
+    /** Returns null unless the lane writes to a store with a disk bound. */
+    private @Nullable Evictor evictor(Workspace work, long roundBytesMax) {
+        Backend backend = work.backend();
+        if (node.diskBound().bytesMax() == 0 || !backend.ownsStore()) {
+            return null;
+        }
+        long memoryBytes = commandBytesMax / Math.max(1, backend.shardCount());
+        return new Evictor(
+                work,
+                node.diskBound(),
+                parking.loaders(),
+                node.failures(),
+                memoryBytes,
+                roundBytesMax);
+    }
+
+    /** Returns the chores in the order in which they run. */
+    private List<Chore> chores(Workspace work, @Nullable Evictor evictor, long bytesMax) {
+        var chores = new ArrayList<Chore>();
+        Optional.ofNullable(work.deliveries()).ifPresent(chores::add);
+        Optional.ofNullable(evictor).ifPresent(chores::add);
+        Splitting splitting = work.backend().splitting();
+        if (splitting != null) {
+            chores.add(new Splitter(work, splitting, parking.loaders(), bytesMax / 2));
+        }
+        chores.add(new ExpirySweep(work, parking, node.failures(), bytesMax));
+        return chores;
+    }
+
+    private void invalidateCaches(Lane home) {
+        if (node.tracking().clientCount() > 0) {
+            home.submit(() -> node.tracking().invalidateAll(home.workspace().outbox()));
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.LatencySpikes;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.node.Pause;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.SlotRange;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The stages of a lane's current round. The {@link Lane} calls them in the order of this file. */
+final class Round {
+    private final Workspace work;
+    private final Backend backend;
+    private final Keyspace keyspace;
+    private final Dispatcher dispatcher;
+    private final Turns turns;
+    private final Chores chores;
+    private final UndoLog undoLog;
+    private final RoundTimer roundTimer;
+    private final Shared shared;
+    private final long marginBytes;
+    private final Runnable invalidateCaches;
+
+    private long startNanos;
+    private boolean hasEffects;
+    private long heldBytes;
+
+    /** What the rounds of all lanes use. */
+    record Shared(
+            WallClock clock,
+            Statistics statistics,
+            Pause pause,
+            Parking parking,
+            CommitMemory memory) {}
+
+    /**
+     * Creates it.
+     *
+     * @param marginBytes the part of a commit that is reserved for a round's earlier commands
+     * @param invalidateCaches invalidates all client-side caches
+     */
+    Round(
+            Workspace work,
+            Dispatcher dispatcher,
+            Turns turns,
+            Chores chores,
+            UndoLog undoLog,
+            RoundTimer roundTimer,
+            Shared shared,
+            long marginBytes,
+            Runnable invalidateCaches) {
+        this.work = work;
+        this.dispatcher = dispatcher;
+        this.turns = turns;
+        this.chores = chores;
+        this.undoLog = undoLog;
+        this.roundTimer = roundTimer;
+        this.shared = shared;
+        this.marginBytes = marginBytes;
+        this.invalidateCaches = invalidateCaches;
+        backend = work.backend();
+        keyspace = work.keyspace();
+    }
+
+    /**
+     * Decides whose round it is, and holds the writers back if the store or a chore asks for it.
+     */
+    void plan(LongSupplier writeDelay) {
+        startNanos = work.timer().restart();
+        // A sweep runs first after a stall. Another stall right after it would starve the writers.
+        boolean followsSweep = chores.isSweep() && hasEffects;
+        chores.chooseRound(turns.isStopped());
+        if (!followsSweep) {
+            shared.pause().stallIfNeeded(writeDelay);
+        }
+    }
+
+    /** Fixes the round's time, its role and the data that it sees. */
+    void begin() {
+        dispatcher.beginRound();
+        keyspace.beginRound(backend.beginRound(shared.clock().read(startNanos), this::distrust));
+        keyspace.follow(backend.topology());
+        dispatcher.updateExpiry();
+        if (backend.isFollower()) {
+            backend.isolate(keyspace.overlay()); // replication changes the store meanwhile
+            work.blocked().rerouteAll();
+        } else {
+            keyspace.overlay().limitCommits(backend.committer().bytesMax() - marginBytes);
+        }
+        // After a follower's snapshot, so that none of these slots' keys has been dropped in it.
+        SlotRange slots = backend.slots();
+        if (!slots.equals(keyspace.slots())) {
+            keyspace.setSlots(slots);
+            work.blocked().rerouteAll();
+        }
+        undoLog.beginRound();
+    }
+
+    /** Runs the sweep or the clients' turns, and starts the reads for what they have missed. */
+    void run() {
+        try {
+            chores.beginRound();
+            if (chores.isSweep()) {
+                chores.sweep();
+                long nanos = work.timer().restart() - startNanos;
+                shared.statistics()
+                        .spikes()
+                        .record(LatencySpikes.Event.EXPIRE_CYCLE, keyspace.now(), nanos);
+            } else if (turns.run(startNanos)) {
+                shared.statistics().add(Counter.TOTAL_ROUNDS, 1);
+            }
+        } finally {
+            shared.parking().loaders().flush();
+        }
+    }
+
+    /** Does the same for what is left after an offload. */
+    void resume() {
+        turns.resumeAfterOffload();
+        shared.parking().loaders().flush();
+    }
+
+    /** Passes the writes to the backend. The result completes on any thread. */
+    CompletableFuture<@Nullable Void> commit() {
+        roundTimer.beginCommit();
+        heldBytes = work.outbox().bytes() + keyspace.overlay().bytes();
+        shared.memory().hold(heldBytes);
+        try {
+            Effects effects;
+            try {
+                undoLog.endRound();
+            } finally {
+                effects = keyspace.overlay().drain();
+                hasEffects = !effects.buckets().isEmpty();
+            }
+            chores.count(effects);
+            return backend.commit(effects, dispatcher.roundUsedData());
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.<@Nullable Void>failedFuture(e);
+        }
+    }
+
+    /** Sends the replies. If the commit has failed, those that depend on it become errors. */
+    void reply(@Nullable Throwable failure) {
+        shared.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
+        roundTimer.endCommit(hasEffects, keyspace.now());
+        work.outbox().send(failure == null ? null : backend.errorsOf(failure));
+    }
+
+    /** Releases the round's memory and clients, and returns whether another round is due. */
+    boolean end(boolean hasFailed) {
+        shared.memory().release(heldBytes);
+        turns.endRound();
+        if (hasFailed) {
+            chores.setDue(false);
+            if (hasEffects) {
+                work.blocked().recheckAll(); // elements that the round had popped are back
+            }
+        }
+        return turns.hasWork()
+                || (chores.isDue() && !turns.isStopped())
+                || (backend.isFollower() && !work.blocked().isEmpty());
+    }
+
+    /** Discards what clients rely on, because the shard may have changed without any events. */
+    void distrust() {
+        undoLog.distrust();
+        chores.distrust();
+        work.watches().invalidateAll();
+        work.blocked().recheckAll();
+        invalidateCaches.run();
+    }
+
+    boolean hasUnfinishedCommand() {
+        return shared.parking().testInline(undoLog::hasRecords);
+    }
+}
