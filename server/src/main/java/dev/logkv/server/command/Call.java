@@ -193,7 +193,7 @@ public final class Call {
      * limit. Arguments, writes and the reply are counted already.
      */
     public void reserve(long bytes) {
-        keyspace.overlay().reserve(bytes);
+        keyspace.overlay().budget().reserve(bytes);
     }
 
     /**

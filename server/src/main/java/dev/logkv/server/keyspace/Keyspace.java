@@ -255,7 +255,7 @@ public final class Keyspace {
     void report(KeyEvent event, byte[] name) {
         if (isObserved.test(event)) {
             if (overlay.isNested()) {
-                overlay.retainEvent((long) EVENT_BYTES + name.length);
+                overlay.budget().retainEvent((long) EVENT_BYTES + name.length);
             }
             events.add(event);
         }

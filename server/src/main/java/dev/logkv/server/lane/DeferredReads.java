@@ -46,11 +46,11 @@ final class DeferredReads {
         this.keyspace = keyspace;
         this.failures = failures;
         Overlay overlay = keyspace.overlay();
-        long limit = overlay.commandBytesMax();
+        long limit = overlay.budget().commandBytesMax();
         bufferedBytesMax =
                 Math.clamp(limit / 4, Math.min(limit, BUFFERED_BYTES_MIN), BUFFERED_BYTES_MAX);
         // A result that was sorted in memory would take more there than as a reply.
-        replies.preferBufferingIf(() -> overlay.reservedBytes() > bufferedBytesMax / 4);
+        replies.preferBufferingIf(() -> overlay.budget().reservedBytes() > bufferedBytesMax / 4);
     }
 
     /** Runs a handler, or defers it if its reply turns out to be large. */
@@ -96,7 +96,7 @@ final class DeferredReads {
                 READ_BYTES
                         + RequestParser.heapBytes(call.request())
                         + (isNew ? VIEW_BYTES + overlay.bytes() : 0);
-        overlay.retain(bytes);
+        overlay.budget().retain(bytes);
         if (view == null || isNew) {
             view = new View(keyspace.fork().apply(overlay.freeze()), overlay.writes());
             view.keyspace().setKeepsExpired(true);
@@ -124,7 +124,7 @@ final class DeferredReads {
         @Override
         public void writeTo(ReplyBuffer reply, LongConsumer memory) {
             Overlay overlay = keyspace.overlay();
-            overlay.meterMemory(memory);
+            overlay.budget().meterMemory(memory);
             overlay.begin();
             keyspace.seedRandom(step.seed());
             try {

@@ -148,7 +148,7 @@ final class Offload {
             }
         }
         dispatcher.updateExpiry();
-        keyspace.overlay().postponeAbove(shareBytes);
+        keyspace.overlay().budget().postponeAbove(shareBytes);
         tally.beginOffload();
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
@@ -200,7 +200,7 @@ final class Offload {
 
     /** Takes the lane back, and returns the turns, which the caller must conclude. */
     List<Turn> end() {
-        keyspace.overlay().postponeAbove(Long.MAX_VALUE);
+        keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
         try {
             tally.endOffload();
             return List.copyOf(turns);

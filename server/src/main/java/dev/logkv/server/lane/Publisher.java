@@ -38,7 +38,7 @@ final class Publisher {
             throw new CommandException("ERR a message in a cluster is limited to 3 MiB");
         }
         List<PubSub.Audience> audiences = pubSub.audiences(publication);
-        call.keyspace().overlay().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
+        call.keyspace().overlay().budget().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
         call.defer(
                 () -> {
                     if (forward(publication, cluster)) {

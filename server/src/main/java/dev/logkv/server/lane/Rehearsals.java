@@ -103,7 +103,7 @@ final class Rehearsals {
         boolean fits(int bytesMax) {
             var overlay = new Overlay(store, bytesMax, bytesMax);
             overlay.isolateRound();
-            overlay.limitReads(bytesMax / BYTES_PER_READ);
+            overlay.budget().limitReads(bytesMax / BYTES_PER_READ);
             overlay.begin();
             try {
                 work.accept(fork.apply(overlay), new ReplyBuffer(bytesMax));

@@ -90,7 +90,7 @@ final class Round {
             backend.isolate(keyspace.overlay()); // replication changes the store meanwhile
             work.blocked().rerouteAll();
         } else {
-            keyspace.overlay().limitCommits(backend.committer().bytesMax() - marginBytes);
+            keyspace.overlay().budget().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
         // After a follower's snapshot, so that none of these slots' keys has been dropped in it.
         SlotRange slots = backend.slots();

@@ -225,7 +225,7 @@ final class Savepoints {
             overlay.rollBack();
             events.subList(eventCount, events.size()).clear();
             execution.undoTo(undoCount);
-            boolean mustSpill = !spills && overlay.hasOverflowed() && maySpill(command);
+            boolean mustSpill = !spills && overlay.budget().hasOverflowed() && maySpill(command);
             if (e instanceof CacheMiss || e instanceof Postponed || mustSpill) {
                 call.reply().truncate(from);
                 keyspace.resetLookups(hits, misses);

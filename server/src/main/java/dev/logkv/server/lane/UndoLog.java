@@ -185,7 +185,7 @@ final class UndoLog implements Spill {
         partBytes += part.bytes();
         if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)
                 && (evictor == null || !evictor.expectsRoomFor(partBytes))) {
-            if (overlay.mayPostpone()) {
+            if (overlay.budget().mayPostpone()) {
                 throw new Postponed(); // on the event loop, it may fit into one commit
             }
             throw CommandException.abort(

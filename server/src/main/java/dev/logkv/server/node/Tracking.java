@@ -124,7 +124,7 @@ public final class Tracking {
                     "ERR the replies of KV.* commands are not tracked, and must not be cached");
         }
         List<byte[]> names = call.command().redisKeys().keysOf(call.request());
-        call.keyspace().overlay().retain((long) names.size() * Caller.REGISTRATION_BYTES);
+        call.keyspace().overlay().budget().retain((long) names.size() * Caller.REGISTRATION_BYTES);
         if (!isStale) {
             call.defer(() -> names.forEach(name -> table.add(name, client.id())));
         } else if (!names.isEmpty()) {

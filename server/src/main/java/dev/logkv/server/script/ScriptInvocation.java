@@ -73,7 +73,7 @@ final class ScriptInvocation implements Interpreter.Invocation {
 
                     execution.runNested(command, request, replies, Acl.Origin.SCRIPT);
                     if (command.has(Flag.PUBLISHES)) { // the message waits for the script's end
-                        call.keyspace().overlay().retain(RequestParser.heapBytes(request));
+                        call.keyspace().overlay().budget().retain(RequestParser.heapBytes(request));
                     }
                 });
     }

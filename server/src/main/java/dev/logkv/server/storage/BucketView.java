@@ -93,7 +93,7 @@ public final class BucketView {
 
     /** Like {@link #get}, but the result may lack the bytes beyond a length. */
     public byte @Nullable [] getStart(byte[] key, long length) {
-        Function<MemorySegment, byte[]> copier = value -> overlay.copyStart(value, length);
+        Function<MemorySegment, byte[]> copier = value -> overlay.budget().copyStart(value, length);
         // Only the reserved buckets, which have no time, are sure to stay unchanged for a round.
         if (liveAt != null || !overlay.isNested()) {
             return read(key, copier);
@@ -138,7 +138,7 @@ public final class BucketView {
         if (stored == null) {
             return null;
         }
-        overlay.countRead();
+        overlay.budget().countRead();
         if (snapshot != null) {
             return snapshot.read(stored, key, liveAt == null ? Instant.MIN : liveAt, copier);
         }

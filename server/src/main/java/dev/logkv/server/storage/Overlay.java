@@ -3,19 +3,14 @@ package dev.logkv.server.storage;
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
-import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Write;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The store as the commands of a round see it: the committed data under the round's pending writes.
  * Writes happen inside savepoints, which nest. Not thread-safe.
  *
- * <p>A savepoint can {@linkplain #spill spill}: its writes then move to the store. Those that must
- * follow something pending stay: writes to a key that was written before the savepoint, and those
- * inside a deleted range. So do range deletions, unless too much would stay; they then become
- * deletions of the stored keys, which can be undone.
+ * <p>Its {@link Budget} limits each command. A savepoint that writes too much can {@linkplain #spill
+ * spill}: a {@link Spiller} then moves its writes to the store.
  */
 public final class Overlay {
 
@@ -43,15 +36,9 @@ public final class Overlay {
     private record Savepoint(
             int undoCount, long serial, long bytes, boolean grows, long spilled, int newIdCount) {}
 
-    /** A savepoint spills whenever it has written this much more. */
-    private static final long SPILL_BYTES_MAX = 1 << 20;
-
     private static final int EARLY_OVERFLOW_WRITES = 1 << 17;
 
-    private static final long METER_STEP_BYTES = 64 << 10;
-
-    private final long commandBytesMax;
-
+    private final Budget budget;
     private final Map<String, BucketView> buckets = new LinkedHashMap<>();
     private final ArrayList<Savepoint> savepoints = new ArrayList<>();
     private final ArrayList<Undo> undoLog = new ArrayList<>();
@@ -64,33 +51,17 @@ public final class Overlay {
     private @Nullable SharedSnapshot snapshot;
     private long serial;
     private long bytes;
-    private long workingBytes;
-    private long retainedBytes;
-    private long eventBytes;
     private long accesses;
-    private long readsLeft = Long.MAX_VALUE;
-    private long allowedBytes = Long.MAX_VALUE;
-
-    /** Null if a command that needs more than it is allowed is postponed. */
-    private @Nullable LongConsumer memoryMeter;
-
     private boolean grows;
     private boolean sawExpiry;
-    private long commitBytesMax;
-    private long undoCountMax = Long.MAX_VALUE;
-    private boolean hasOverflowed;
     private boolean isRoundFull;
     private @Nullable CommandException refusal;
     private Predicate<String> isRefused = _ -> true;
 
     /** Null unless a savepoint of this round has spilled. */
-    private @Nullable Spill spill;
+    private @Nullable Spiller spiller;
 
     private boolean isSpilling;
-
-    // What the last spill has left pending.
-    private int keptUndoCount;
-    private long keptBytes;
 
     /** Increases whenever a spill changes the store, which open cursors do not see. */
     private long generation;
@@ -112,9 +83,12 @@ public final class Overlay {
      * @param commitBytesMax what a commit takes of the writes of an outermost savepoint
      */
     public Overlay(@Nullable LogKV store, long commandBytesMax, long commitBytesMax) {
-        this.commitBytesMax = commitBytesMax;
         this.store = store;
-        this.commandBytesMax = commandBytesMax;
+        budget = new Budget(commandBytesMax, commitBytesMax);
+    }
+
+    public Budget budget() {
+        return budget;
     }
 
     /** Makes the current round read from a snapshot, because another thread changes the store. */
@@ -134,7 +108,7 @@ public final class Overlay {
      * The caller must {@link #drain} it.
      */
     public Overlay freeze() {
-        var frozen = new Overlay(store, commandBytesMax, commitBytesMax);
+        var frozen = new Overlay(store, budget.commandBytesMax(), budget.commitBytesMax());
         frozen.isRefused = isRefused;
         if (snapshot == null) {
             frozen.isolateRound();
@@ -149,32 +123,6 @@ public final class Overlay {
         }
         frozen.refusal = refusal;
         return frozen;
-    }
-
-    /** Reports the memory of a command to a meter, in steps, before the command takes it. */
-    public void meterMemory(LongConsumer meter) {
-        memoryMeter = meter;
-        allowedBytes = METER_STEP_BYTES;
-    }
-
-    /** Aborts the command that reads more than this many stored entries from now on. */
-    public void limitReads(long count) {
-        readsLeft = count;
-    }
-
-    /** Sets what a commit takes of the writes of an outermost savepoint. */
-    public void limitCommits(long bytesMax) {
-        commitBytesMax = bytesMax;
-    }
-
-    /** Makes a command throw {@link Postponed} if its writes or its memory exceed a size. */
-    public void postponeAbove(long size) {
-        allowedBytes = size;
-    }
-
-    /** Returns whether a command that lacks something here could be postponed to get it. */
-    public boolean mayPostpone() {
-        return allowedBytes < commandBytesMax;
     }
 
     /** Fails all further use of some buckets in this round. */
@@ -192,26 +140,19 @@ public final class Overlay {
         return isRoundFull;
     }
 
-    /** Returns whether writes have exceeded their limit since a savepoint was last opened. */
-    public boolean hasOverflowed() {
-        return hasOverflowed;
-    }
-
     /** Moves the writes of the innermost savepoint so far to the store. No scan may be open. */
     public void spill(Spill target) {
-        spill = target;
+        spiller = new Spiller(this, undoLog, target);
         markRoundFull();
-        spillWrites(target, savepoints.getLast().undoCount());
+        spiller.spill(innermostUndoCount());
     }
 
     /**
      * Makes the savepoint that was just opened spill as it writes. It must remain the innermost.
      */
     public void spillTo(Spill target) {
-        spill = target;
+        spiller = new Spiller(this, undoLog, target);
         isSpilling = true;
-        keptUndoCount = undoLog.size();
-        keptBytes = bytes;
         // A later command could not tell that what it reads is uncommitted.
         markRoundFull();
     }
@@ -221,17 +162,12 @@ public final class Overlay {
      * must then let it spill, which is faster than so large a map.
      */
     public void overflowEarly() {
-        undoCountMax = (long) undoLog.size() + EARLY_OVERFLOW_WRITES;
+        budget.limitUndoCount((long) undoLog.size() + EARLY_OVERFLOW_WRITES);
     }
 
     /** Learns of the id of a new value, under which and above which nothing is stored yet. */
     public void markNew(long id) {
         newIds.add(id);
-    }
-
-    /** Returns the limit for a command's working memory. */
-    public long commandBytesMax() {
-        return commandBytesMax;
     }
 
     /** Stops using the store, between two rounds. */
@@ -246,7 +182,6 @@ public final class Overlay {
         }
         BucketView view = buckets.get(name);
         if (view == null) {
-
             view =
                     new BucketView(
                             this,
@@ -275,15 +210,11 @@ public final class Overlay {
     /** Opens a savepoint, which {@link #release} or {@link #rollBack} must close. */
     public void begin() {
         if (savepoints.isEmpty()) {
-            retainedBytes = 0;
-            eventBytes = 0;
             newIds.clear();
         }
-        long spilled = spill == null ? 0 : spill.position();
+        long spilled = spiller == null ? 0 : spiller.target().position();
         savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled, newIds.size()));
-        undoCountMax = Long.MAX_VALUE;
-        hasOverflowed = false;
-        workingBytes = retainedBytes;
+        budget.begin(savepoints.size() == 1);
     }
 
     /** Closes the innermost savepoint and keeps its writes. */
@@ -310,92 +241,35 @@ public final class Overlay {
         bytes = closed.bytes();
         grows = closed.grows();
         isSpilling = false;
-        if (spill != null && spill.position() > closed.spilled()) {
+        if (spiller != null && spiller.target().position() > closed.spilled()) {
             forgetReads();
-            resetGeneration = generation;
-            spill.undoTo(closed.spilled());
-        }
-    }
-
-    /** Counts heap memory that the current command is about to use, and fails it past the limit. */
-    public void reserve(long moreBytes) {
-        workingBytes += moreBytes;
-        checkFits(workingBytes, "the memory that the command needs");
-    }
-
-    /** Returns the memory that the current command has reserved. */
-    public long reservedBytes() {
-        return workingBytes - retainedBytes;
-    }
-
-    /** Stops counting memory that the current command has {@linkplain #reserve reserved}. */
-    public void unreserve(long fewerBytes) {
-        workingBytes -= fewerBytes;
-    }
-
-    /** Like {@link #reserve}, for memory that is in use until the outermost savepoint closes. */
-    public void retain(long moreBytes) {
-        retainedBytes += moreBytes;
-        reserve(moreBytes);
-    }
-
-    /** Counts an event of the outermost savepoint. Events become output, and have that limit. */
-    public void retainEvent(long moreBytes) {
-        eventBytes += moreBytes;
-        if (eventBytes / 2 > allowedBytes && memoryMeter == null) {
-            throw new Postponed();
-        }
-        if (eventBytes / 2 > commandBytesMax) {
-            throw CommandException.tooLarge(
-                    "the memory for keyspace notifications and invalidations", 2 * commandBytesMax);
+            markReset();
+            spiller.target().undoTo(closed.spilled());
         }
     }
 
     /** Fails the current command at once if writes of at least this size cannot fit. */
     public void expectWrites(long size) {
         if (!isSpilling) {
-            checkWrites(size);
+            budget.checkWrites(size);
         }
     }
 
     /** Like {@link #expectWrites}, for at least this many writes to different keys. */
     public void expectEntries(long count) {
-        checkCount(count);
+        budget.checkUndoCount(undoLog.size() + count);
         expectWrites(count * Write.OVERHEAD_BYTES);
-    }
-
-    private void checkCount(long more) {
-        if (undoLog.size() + more > undoCountMax) {
-            hasOverflowed = true;
-            throw new Postponed();
-        }
-    }
-
-    private void checkWrites(long size) {
-        hasOverflowed |= size > writeBytesMax();
-        if (size > commitBytesMax && commitBytesMax < commandBytesMax) {
-            throw CommandException.abort(
-                    String.format(
-                            Locale.ROOT,
-                            "OOM the data that the command writes exceeds the limit of %,d bytes for one commit; nothing was changed. Work in smaller parts",
-                            commitBytesMax));
-        }
-        checkFits(size, "the data that the command writes");
     }
 
     /** Like {@link #isHalfFull}, for the lower limit that may apply on this thread. */
     public boolean isCrowded() {
-        return bytes - savepoints.getFirst().bytes() > writeBytesMax() / 2;
-    }
-
-    private long writeBytesMax() {
-        return Math.min(allowedBytes, Math.min(commitBytesMax, commandBytesMax));
+        return bytes - savepoints.getFirst().bytes() > budget.writeBytesMax() / 2;
     }
 
     /** Returns whether the outermost savepoint has used half of its limit for writes. */
     public boolean isHalfFull() {
         return bytes - savepoints.getFirst().bytes()
-                > Math.min(commitBytesMax, commandBytesMax) / 2;
+                > budget.loopWriteBytesMax() / 2;
     }
 
     /** Records that a command that can add data has written; see {@link Effects#grows}. */
@@ -440,7 +314,7 @@ public final class Overlay {
             bytes = 0;
             isRoundFull = false;
             refusal = null;
-            spill = null;
+            spiller = null;
             grows = false;
             sawExpiry = false;
             discardViews();
@@ -461,8 +335,7 @@ public final class Overlay {
 
     /** Accounts for a change that is about to be made, and returns its serial number. */
     long beforeChange(Undo undo, long moreBytes) {
-        checkCount(1);
-
+        budget.checkUndoCount(undoLog.size() + 1L);
         expectWrites(bytes + moreBytes - savepoints.getFirst().bytes());
         if (!undo.restoresStateSince(savepoints.getLast().serial())) {
             undoLog.add(undo);
@@ -475,57 +348,41 @@ public final class Overlay {
     /** Spills if that is due. A change must be complete by now. */
     void afterChange() {
         if (isSpilling) {
-            if (bytes - keptBytes >= Math.min(SPILL_BYTES_MAX, writeBytesMax() / 4)) {
-                spillWrites(Objects.requireNonNull(spill), keptUndoCount);
-            }
-            checkWrites(bytes - savepoints.getFirst().bytes());
+            Objects.requireNonNull(spiller).spillIfDue();
+            budget.checkWrites(bytes - savepoints.getFirst().bytes());
         }
     }
 
-    /** Spills the changes from a position in the undo log on. */
-    private void spillWrites(Spill target, int from) {
-        forgetReads();
-        spillEach(target, (name, view) -> takeWrites(target, name, view, from));
-        if (isCrowded()) {
-            int start = savepoints.getLast().undoCount();
-            resetGeneration = generation;
-            spillEach(
-                    target,
-                    (name, view) -> {
-                        bytes -=
-                                view.takeRanges(
-                                        undoLog.subList(start, undoLog.size()),
-                                        deletes -> target.write(name, deletes, firstNewId()));
-                        takeWrites(target, name, view, start);
-                    });
-        }
-        keptUndoCount = undoLog.size();
-        keptBytes = bytes;
-    }
-
-    private void spillEach(Spill target, BiConsumer<String, BucketView> step) {
+    /** Runs a step that spills, for each bucket with changes that the target accepts. */
+    void spillEach(Spill target, BiConsumer<String, BucketView> step) {
         buckets.forEach(
                 (name, view) -> {
                     if (view.hasChanges() && target.accepts(name)) {
                         step.accept(name, view);
-                        bytes -= view.headerBytes();
+                        shrink(view.headerBytes());
                         view.setStored(Objects.requireNonNull(store).findBucket(name));
                     }
                 });
     }
 
-    private void takeWrites(Spill target, String name, BucketView view, int from) {
-        var writes = new ArrayList<Write>();
-        bytes -= view.takeIndependentWrites(undoLog.subList(from, undoLog.size()), writes);
-        target.write(name, writes, firstNewId());
+    void shrink(long spilledBytes) {
+        bytes -= spilledBytes;
     }
 
-    private long firstNewId() {
+    int innermostUndoCount() {
+        return savepoints.getLast().undoCount();
+    }
+
+    long firstNewId() {
         int index = savepoints.getLast().newIdCount();
         return index < newIds.size() ? newIds.get(index) : Long.MAX_VALUE;
     }
 
-    private void forgetReads() {
+    void markReset() {
+        resetGeneration = generation;
+    }
+
+    void forgetReads() {
         generation++;
         buckets.values().forEach(BucketView::forgetReads);
     }
@@ -538,12 +395,6 @@ public final class Overlay {
         return resetGeneration;
     }
 
-    void countRead() {
-        if (--readsLeft < 0) {
-            throw CommandException.abort("ERR the command reads too many entries");
-        }
-    }
-
     /** Returns whether a command runs inside a script or a transaction. */
     public boolean isNested() {
         return savepoints.size() > 1;
@@ -553,27 +404,4 @@ public final class Overlay {
         accesses++;
     }
 
-    /** Copies a stored value, unless it is too large for the heap. */
-    byte[] copy(MemorySegment value) {
-        checkFits(value.byteSize(), "a stored value");
-        return value.toArray(ValueLayout.JAVA_BYTE);
-    }
-
-    /** Copies a stored value up to a length. */
-    byte[] copyStart(MemorySegment value, long length) {
-        return copy(length < value.byteSize() ? value.asSlice(0, length) : value);
-    }
-
-    private void checkFits(long size, String subject) {
-        if (size > allowedBytes && memoryMeter == null) {
-            throw new Postponed();
-        }
-        if (size > commandBytesMax) {
-            throw CommandException.tooLarge(subject, commandBytesMax);
-        }
-        if (size > allowedBytes && memoryMeter != null) {
-            allowedBytes = size + METER_STEP_BYTES;
-            memoryMeter.accept(allowedBytes);
-        }
-    }
 }

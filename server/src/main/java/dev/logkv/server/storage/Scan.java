@@ -84,14 +84,14 @@ public final class Scan implements AutoCloseable {
 
     /** Returns the current value. A stored value is read only by this call. */
     public byte[] value() {
-        return value != null ? value : overlay.copy(Objects.requireNonNull(cursor).value());
+        return value != null ? value : overlay.budget().copy(Objects.requireNonNull(cursor).value());
     }
 
     /** Like {@link #value}, but the result may lack the bytes beyond a length. */
     public byte[] valueStart(long length) {
         return value != null
                 ? value
-                : overlay.copyStart(Objects.requireNonNull(cursor).value(), length);
+                : overlay.budget().copyStart(Objects.requireNonNull(cursor).value(), length);
     }
 
     /**
@@ -174,7 +174,7 @@ public final class Scan implements AutoCloseable {
 
     private byte @Nullable [] peekStored() {
         while (storedKey == null && cursor != null) {
-            overlay.countRead();
+            overlay.budget().countRead();
             byte[] candidate = cursor.next();
             if (candidate == null) {
                 cursor.close();

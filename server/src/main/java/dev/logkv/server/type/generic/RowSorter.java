@@ -64,10 +64,10 @@ final class RowSorter {
         long bytes = heapBytes(row);
         if (scratch != null
                 && !rows.isEmpty()
-                && rowBytes + bytes > overlay.commandBytesMax() / 2) {
+                && rowBytes + bytes > overlay.budget().commandBytesMax() / 2) {
             storeRun(scratch.elements());
         }
-        overlay.reserve(bytes);
+        overlay.budget().reserve(bytes);
         rowBytes += bytes;
         rows.add(row);
     }
@@ -84,7 +84,7 @@ final class RowSorter {
         storeRun(stored);
         for (long index = 0; index < span.to(); index++) {
             Head head = runs.remove();
-            overlay.unreserve(heapBytes(head.row()));
+            overlay.budget().unreserve(heapBytes(head.row()));
             if (index >= span.from()) {
                 visitor.accept(head.row().element());
             }
@@ -98,7 +98,7 @@ final class RowSorter {
         rows.sort(order);
         rows.forEach(row -> stored.put(Bytes.ofLong(storedCount++), encode(row)));
         rows.clear();
-        overlay.unreserve(rowBytes);
+        overlay.budget().unreserve(rowBytes);
         rowBytes = 0;
         continueRun(stored, start, storedCount);
     }
@@ -106,7 +106,7 @@ final class RowSorter {
     private void continueRun(Elements stored, long number, long end) {
         if (number < end) {
             Row row = decode(Objects.requireNonNull(stored.get(Bytes.ofLong(number))));
-            overlay.reserve(heapBytes(row));
+            overlay.budget().reserve(heapBytes(row));
             runs.add(new Head(row, number, end));
         }
     }

@@ -57,7 +57,7 @@ final class SortPattern {
         if (field == null) {
             // Refuses a string that the memory cannot hold.
             call.reserve(item.size());
-            call.keyspace().overlay().unreserve(item.size());
+            call.keyspace().overlay().budget().unreserve(item.size());
             return new StringValue(item).bytes();
         }
         return new HashValue(item).get(field);

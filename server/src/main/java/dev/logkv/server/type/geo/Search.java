@@ -77,7 +77,7 @@ final class Search {
                         call.reserve((long) HIT_BYTES + hit.member().length);
                         best.add(hit);
                     } else if (comparator.compare(hit, best.element()) < 0) {
-                        call.keyspace().overlay().unreserve(best.remove().member().length);
+                        call.keyspace().overlay().budget().unreserve(best.remove().member().length);
                         call.reserve(hit.member().length);
                         best.add(hit);
                     }

@@ -81,7 +81,7 @@ final class StreamReferences {
             readByAll = group.lastId();
         }
         if (group.pending().count() > 0) {
-            group.stream().item().keyspace().overlay().reserve(GROUP_BYTES);
+            group.stream().item().keyspace().overlay().budget().reserve(GROUP_BYTES);
             withPending.add(group);
         }
     }

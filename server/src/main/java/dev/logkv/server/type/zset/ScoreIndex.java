@@ -107,7 +107,7 @@ final class ScoreIndex implements ScoreCursor.Source {
             tied.add(decode(key));
             bytes += TIED_OVERHEAD_BYTES + (long) tied.getLast().member().length;
             if (bytes > reservedBytes) {
-                overlay.reserve(bytes - reservedBytes);
+                overlay.budget().reserve(bytes - reservedBytes);
                 reservedBytes = bytes;
             }
             key = nextKey();

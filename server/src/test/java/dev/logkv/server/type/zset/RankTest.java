@@ -94,13 +94,13 @@ class RankTest {
 
         var overlay = new Overlay(server.store(), Long.MAX_VALUE);
         overlay.begin();
-        overlay.limitReads(30);
+        overlay.budget().limitReads(30);
         var set =
                 new SortedSetValue(
                         new Keyspace(overlay, null, 0).database(0).peek(Text.bytes("z")));
 
         assertThat(set.rank(model.get(2000))).isEqualTo(2000);
-        overlay.limitReads(2); // its leaf has a key list now
+        overlay.budget().limitReads(2); // its leaf has a key list now
         assertThat(set.rank(model.get(2000))).isEqualTo(2000);
         overlay.drain();
     }
