@@ -55,6 +55,10 @@ class LayerRuleTest {
                     "routing",
                     "script",
                     "control",
+"control.table",
+"control.client",
+"control.cluster",
+"control.server",
                     "net",
                     "client",
                     "http");

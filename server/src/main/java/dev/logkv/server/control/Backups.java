@@ -208,7 +208,7 @@ public final class Backups implements AutoCloseable {
         return texts.map(text -> text.replaceAll("\\p{Cntrl}", " ")).sorted().toList();
     }
 
-    void writeInfo(Report report) {
+    public void writeInfo(Report report) {
         report.add("backup_enabled", target == null ? 0 : 1);
         summary()
                 .ifPresent(

@@ -44,7 +44,7 @@ public final class CompactionCommands {
     }
 
     /** Returns the numbers of a status, by their names in replies and in {@code INFO}. */
-    static Map<String, Long> numbers(CompactionStatus status) {
+    public static Map<String, Long> numbers(CompactionStatus status) {
         var numbers = new LinkedHashMap<String, Long>();
         numbers.put("id", status.id());
         numbers.put("stores_done", (long) status.storesDone());

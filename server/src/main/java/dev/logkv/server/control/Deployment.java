@@ -32,12 +32,12 @@ public record Deployment(
         Backups backups) {
 
     /** Returns whether clients are served as by Redis Cluster. */
-    boolean redirects() {
+    public boolean redirects() {
         return cluster != null && sentinelName == null;
     }
 
     /** Returns how many databases clients may use. */
-    int databases() {
+    public int databases() {
         return cluster == null ? Keyspace.DATABASES : Keyspace.databasesOf(cluster.topology());
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param master null if the server is a master
  * @param isLinked whether a replica follows its master
  */
-record Replication(
+public record Replication(
         @Nullable NodeAddress master, boolean isLinked, long offset, List<Follower> replicas) {
     private static final Replication STANDALONE = new Replication(null, false, 0, List.of());
 
-    record Follower(NodeAddress address, long offset) {}
+    public record Follower(NodeAddress address, long offset) {}
 
-    static Replication of(Deployment deployment) {
+    public static Replication of(Deployment deployment) {
         Cluster cluster = deployment.cluster();
         if (cluster == null) {
             return STANDALONE;
@@ -53,12 +53,12 @@ record Replication(
     }
 
     /** Returns the mode that {@code HELLO} and {@code INFO} report. */
-    static String mode(Deployment deployment) {
+    public static String mode(Deployment deployment) {
         return deployment.redirects() ? "cluster" : "standalone";
     }
 
     /** Writes the reply to {@code ROLE}. */
-    void writeRole(ReplyBuffer reply) {
+    public void writeRole(ReplyBuffer reply) {
         if (master != null) {
             reply.array(5);
             reply.bulk("slave");
@@ -81,7 +81,7 @@ record Replication(
     }
 
     /** Writes the section of {@code INFO}. */
-    void writeInfo(Report report) {
+    public void writeInfo(Report report) {
         report.add("role", master == null ? "master" : "slave");
         if (master != null) {
             report.add("master_host", master.host());

@@ -3,20 +3,20 @@ package dev.logkv.server.control;
 import java.util.Locale;
 
 /** Lines of {@code field:value}, the format of {@code INFO}. */
-record Report(StringBuilder text) {
-    void add(String field, Object value) {
+public record Report(StringBuilder text) {
+    public void add(String field, Object value) {
         text.append(field).append(':').append(value).append("\r\n");
     }
 
-    void add(Enum<?> field, long value) {
+    public void add(Enum<?> field, long value) {
         add(field.name().toLowerCase(Locale.ROOT), value);
     }
 
-    void addDecimal(String field, double value) {
+    public void addDecimal(String field, double value) {
         add(field, decimal(value));
     }
 
-    void addBytes(String field, long bytes) {
+    public void addBytes(String field, long bytes) {
         add(field, bytes);
         int exponent = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
         add(

@@ -1,5 +1,8 @@
 /**
- * The commands that work on a connection or on the server itself. They run on the event loop, in
+ * How a server is deployed, and what runs beside its lanes: backups, manual compactions and the
+ * shutdown.
+ *
+ * <p>The subpackages have the commands that work on a connection or on the server itself. They run on the event loop, in
  * whichever lane routing has chosen, so one that changes shared state must not assume a lane.
  *
  * <p>A savepoint undoes writes and events, but not the server's own state, and any of these

@@ -5,7 +5,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Deployment;
-import dev.logkv.server.control.InfoCommand;
+import dev.logkv.server.control.server.InfoCommand;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;

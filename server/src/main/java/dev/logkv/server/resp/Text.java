@@ -1,5 +1,6 @@
 package dev.logkv.server.resp;
 
+import java.util.Locale;
 import java.nio.charset.StandardCharsets;
 
 /** Converts between protocol bytes and strings with one character per byte, which loses nothing. */
@@ -20,6 +21,11 @@ public final class Text {
 
     public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the name of a constant as replies show it: in lower case, with hyphens. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns the form of arbitrary text, such as a path, that is sent as UTF-8. */

@@ -1,0 +1,145 @@
+package dev.logkv.server.control.server;
+
+import dev.logkv.server.control.client.ClientCommands;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Report;
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Category;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Receiver;
+import dev.logkv.server.command.Rows;
+import dev.logkv.server.lane.Execution;
+import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Redis's commands on its snapshot and its append-only file. The store is both, so a save is an
+ * fsync of its log, and a rewrite is a flush, after which a restart has no log to replay.
+ */
+public final class PersistenceCommands {
+    private final Deployment deployment;
+    private final WallClock clock;
+    private final ReplicaWaits waits;
+    private final StoreTask sync;
+    private final StoreTask flush;
+    private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
+    private CompletableFuture<?> rewriting = saving;
+    private long savedSeconds;
+    private long saves;
+
+    public PersistenceCommands(
+            Deployment deployment,
+            WallClock clock,
+            ScheduledExecutorService loop,
+            Failures failures) {
+        waits = new ReplicaWaits(deployment, loop);
+        this.deployment = deployment;
+        this.clock = clock;
+        sync = new StoreTask(deployment.stores(), loop, failures, LogKV::sync);
+        flush = new StoreTask(deployment.stores(), loop, failures, LogKV::flush);
+        savedSeconds = clock.lastMillis() / 1000;
+    }
+
+    public static void declare(CommandTable table, Receiver<PersistenceCommands> self) {
+        Rows group = table.group(Group.SERVER);
+        group.node("save", 1, "").noKeys().admin().runs(self, PersistenceCommands::save);
+        group.node("bgsave", -1, "[SCHEDULE]")
+                .noKeys()
+                .admin()
+                .runs(self, PersistenceCommands::saveInBackground);
+        group.node("lastsave", 1, "")
+                .noKeys()
+                .admin(Flag.FAST)
+                .runs(self, (commands, call) -> call.reply().integer(commands.savedSeconds));
+        group.node("bgrewriteaof", 1, "").noKeys().admin().runs(self, PersistenceCommands::rewrite);
+        group.node("waitaof", 4, "numlocal numreplicas timeout")
+                .noKeys()
+                .ordinary()
+                .about(Category.CONNECTION)
+                .runs(self, PersistenceCommands::awaitSync);
+    }
+
+    /** Writes the fields of {@code INFO} by which tools await these commands. */
+    void writeInfo(Report report) {
+        report.add("rdb_bgsave_in_progress", saving.isDone() ? 0 : 1);
+        report.add("rdb_last_save_time", savedSeconds);
+        report.add("rdb_last_bgsave_status", sync.status());
+        report.add("rdb_saves", saves);
+        report.add("aof_rewrite_in_progress", rewriting.isDone() ? 0 : 1);
+        report.add("aof_last_bgrewrite_status", flush.status());
+    }
+
+    private void save(Call call) {
+        startSave(call);
+        Execution.of(call).replyLater(() -> saving.thenApply(_ -> "OK"), ReplyBuffer::status);
+    }
+
+    private void saveInBackground(Call call) {
+        if (call.count() > 2 || (call.count() == 2 && !call.keyword(1).equals("SCHEDULE"))) {
+            throw CommandException.syntax();
+        }
+        if (!saving.isDone()) {
+            throw new CommandException("ERR Background save already in progress");
+        }
+        startSave(call);
+        call.reply().status("Background saving started");
+    }
+
+    private void startSave(Call call) {
+        saving =
+                sync.request(call)
+                        .thenRun(
+                                () -> {
+                                    savedSeconds = clock.lastMillis() / 1000;
+                                    saves++;
+                                });
+    }
+
+    private void rewrite(Call call) {
+        if (!rewriting.isDone()) {
+            throw new CommandException(
+                    "ERR Background append only file rewriting already in progress");
+        }
+        rewriting = flush.request(call);
+        call.reply().status("Background append only file rewriting started");
+    }
+
+    private void awaitSync(Call call) {
+        call.integer(1); // a malformed number has another error
+        boolean wantsLocal =
+                call.integer(1, 0, 1, "ERR value is out of range, value must between 0 and 1") == 1;
+        long replicas = call.nonNegative(2);
+        long millis = ClientCommands.timeoutMillis(call, 3);
+        boolean isSynced =
+                deployment.cluster() != null || deployment.durability() == Durability.SYNC;
+        if (isSynced || !wantsLocal || Execution.of(call).isNested()) {
+            waits.reply(
+                    call, replicas, millis, (reply, count) -> writeCounts(reply, isSynced, count));
+            return;
+        }
+        CompletableFuture<Boolean> synced = sync.request(call);
+        Execution.of(call)
+                .replyLater(
+                        () ->
+                                millis == 0
+                                        ? synced
+                                        : synced.completeOnTimeout(
+                                                false, millis, TimeUnit.MILLISECONDS),
+                        (reply, isDone) -> writeCounts(reply, isDone, 0));
+    }
+
+    private static void writeCounts(ReplyBuffer reply, boolean isSynced, long replicas) {
+        reply.array(2);
+        reply.integer(isSynced);
+        reply.integer(replicas);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.logkv.server.control.table;
+
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Group;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** Writes a row of the command table in the forms of {@code COMMAND INFO} and {@code DOCS}. */
+final class CommandDescriptions {
+    private CommandDescriptions() {}
+
+    static void writeInfo(ReplyBuffer reply, Command command) {
+        KeyPositions keys = command.keys();
+        reply.array(10);
+        reply.bulk(command.name());
+        reply.integer(command.arity());
+        writeSet(reply, flags(command));
+        reply.integer(keys.first());
+        reply.integer(keys.last());
+        reply.integer(keys.step());
+        writeSet(
+                reply,
+                command.categories().stream().map(category -> "@" + category.label()).toList());
+        writeTips(reply, command);
+        writeKeySpecifications(reply, command);
+        if (command.subcommands().isEmpty()) {
+            reply.set(0);
+        } else {
+            reply.array(command.subcommands().size());
+            command.subcommands().forEach(subcommand -> writeInfo(reply, subcommand));
+        }
+    }
+
+    /** Writes a map from names to documentation. {@code redis-cli} requires a summary. */
+    static void writeDocs(ReplyBuffer reply, Collection<Command> commands) {
+        reply.map(commands.size());
+        for (Command command : commands) {
+            List<Argument> arguments = Argument.parse(command.syntax());
+            reply.bulk(command.name());
+            reply.map(
+                    2 + (arguments.isEmpty() ? 0 : 1) + (command.subcommands().isEmpty() ? 0 : 1));
+            List.of("summary", command.usage(), "group", Text.label(command.group()))
+                    .forEach(reply::bulk);
+            if (!arguments.isEmpty()) {
+                reply.bulk("arguments");
+                Argument.write(reply, arguments);
+            }
+            if (!command.subcommands().isEmpty()) {
+                reply.bulk("subcommands");
+                writeDocs(reply, command.subcommands());
+            }
+        }
+    }
+
+    /** The table does not say what a command does to each key, so this is the most it may do. */
+    static void writeKeyFlags(ReplyBuffer reply, Command command) {
+        writeSet(
+                reply,
+                command.has(Flag.WRITE)
+                        ? List.of("RW", "access", "update", "delete")
+                        : List.of("RO", "access"));
+    }
+
+    private static List<String> flags(Command command) {
+        var flags = new ArrayList<String>();
+        addIf(flags, command.has(Flag.WRITE), "write");
+        addIf(flags, command.has(Flag.READONLY), "readonly");
+        addIf(flags, command.has(Flag.GROWS), "denyoom");
+        addIf(flags, command.has(Flag.ADMIN), "admin");
+        addIf(flags, command.group() == Group.PUBSUB, "pubsub");
+        addIf(flags, command.has(Flag.BLOCKING), "blocking");
+        addIf(flags, command.has(Flag.FAST), "fast");
+        addIf(flags, command.has(Flag.NO_AUTH), "no_auth");
+        addIf(flags, command.keys().areMovable(), "movablekeys");
+        return flags;
+    }
+
+    /** Some cluster clients learn from these that every master must get a library. */
+    private static void writeTips(ReplyBuffer reply, Command command) {
+        List<String> tips =
+                command.has(Flag.ON_LIBRARIES) && command.has(Flag.WRITE)
+                        ? List.of("request_policy:all_shards", "response_policy:all_succeeded")
+                        : List.of();
+        reply.set(tips.size());
+        tips.forEach(reply::bulk);
+    }
+
+    private static void writeKeySpecifications(ReplyBuffer reply, Command command) {
+        KeyPositions keys = command.keys();
+        reply.set((keys.first() > 0 ? 1 : 0) + (keys.countIndex() > 0 ? 1 : 0));
+        if (keys.first() > 0) {
+            beginKeySpecification(reply, command, keys.first());
+            writeSearch(
+                    reply,
+                    "range",
+                    List.of("lastkey", "keystep", "limit"),
+                    keys.last() < 0 ? keys.last() : keys.last() - keys.first(),
+                    keys.step(),
+                    0);
+        }
+        if (keys.countIndex() > 0) {
+            beginKeySpecification(reply, command, keys.countIndex());
+            writeSearch(
+                    reply,
+                    "keynum",
+                    List.of("keynumidx", "firstkey", "keystep"),
+                    0,
+                    1,
+                    keys.countedStep());
+        }
+    }
+
+    private static void beginKeySpecification(ReplyBuffer reply, Command command, int index) {
+        reply.map(3);
+        reply.bulk("flags");
+        writeKeyFlags(reply, command);
+        reply.bulk("begin_search");
+        writeSearch(reply, "index", List.of("index"), index);
+        reply.bulk("find_keys");
+    }
+
+    private static void writeSearch(
+            ReplyBuffer reply, String type, List<String> fields, int... values) {
+        reply.map(2);
+        List.of("type", type, "spec").forEach(reply::bulk);
+        reply.map(values.length);
+        for (int i = 0; i < values.length; i++) {
+            reply.bulk(fields.get(i));
+            reply.integer(values[i]);
+        }
+    }
+
+    private static void writeSet(ReplyBuffer reply, List<String> words) {
+        reply.set(words.size());
+        words.forEach(reply::status);
+    }
+
+    private static void addIf(List<String> words, boolean condition, String word) {
+        if (condition) {
+            words.add(word);
+        }
+    }
+}
