@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link ServerOptions} that only a node of a cluster has. Null means not given.
+ * The options that decide how a node of a cluster starts. Null means not given.
  *
  * @param shards set to found a cluster
  * @param member set to join one
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param peers not empty to found a cluster with them, or to join theirs
  * @param peerShards the number of shards of a cluster that the peers found
  * @param sentinelName set to serve Sentinel clients
- * @param hasLocalEvents whether keyspace events stay on their node
  */
 record ClusterOptions(
         @Nullable Integer shards,
@@ -27,8 +26,7 @@ record ClusterOptions(
         List<NodeName> peers,
         int peerShards,
         NodeSettings.Policy policy,
-        @Nullable String sentinelName,
-        boolean hasLocalEvents) {
+        @Nullable String sentinelName) {
 
     ClusterOptions {
         if (shards != null && member != null) {
@@ -44,6 +42,23 @@ record ClusterOptions(
                     "a node that recovers a cluster neither founds nor joins one");
         }
         checkSentinel(sentinelName, shards == null ? peerShards : shards);
+    }
+
+    static ClusterOptions of(Option.Values values) {
+        return new ClusterOptions(
+                values.find(Option.SHARDS),
+                values.find(Option.MEMBER),
+                values.find(Option.LOST_CLUSTER),
+                values.find(Option.RAFT_PORT),
+                values.find(Option.ADVERTISED),
+                values.find(Option.CLUSTER_TLS),
+                values.get(Option.PEERS),
+                values.get(Option.PEER_SHARDS),
+                new NodeSettings.Policy(
+                        values.get(Option.ZONE),
+                        values.get(Option.ELECTION_TIMEOUT),
+                        values.get(Option.REPAIR_AFTER)),
+                values.find(Option.SENTINEL_NAME));
     }
 
     /** Fails if Sentinel clients, which know only one primary, could not reach all keys. */

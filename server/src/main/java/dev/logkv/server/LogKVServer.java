@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.http.Access;
 import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.HomeBackend;
@@ -95,7 +96,7 @@ public final class LogKVServer implements AutoCloseable {
             EventLoops.stop(loop);
             throw new IllegalStateException("the store already has a server; close that one first");
         }
-        sockets = new SocketThreads(loop, options.ports().ioThreads());
+        sockets = new SocketThreads(loop, options.get(Option.IO_THREADS));
         try {
             var node =
                     Node.create(
@@ -104,38 +105,36 @@ public final class LogKVServer implements AutoCloseable {
                             options.cluster().sentinelName(),
                             options.limits(),
                             options.newDiskBound(),
-                            options.clock(),
+                            options.get(Option.CLOCK),
                             options.users());
-            node.clients().setKeepAliveSeconds(options.ports().keepAliveSeconds());
-            node.pubSub().setNotifications(options.notifications());
-            node.pubSub().setLocalEvents(options.cluster().hasLocalEvents());
+            node.clients().setKeepAliveSeconds(options.get(Option.KEEP_ALIVE_SECONDS));
+            node.pubSub().setNotifications(options.get(Option.NOTIFICATIONS));
+            node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));
             Backend home =
                     store == null
                             ? new HomeBackend(Objects.requireNonNull(cluster), node.failures())
                             : new LocalBackend(
                                     store,
                                     decorator.apply(
-                                            new StoreCommitter(store, options.durability())),
+                                            new StoreCommitter(
+                                                    store, options.get(Option.DURABILITY))),
                                     node.failures());
-            ScriptOptions scripts = options.scripts();
+            var scripts = new ScriptOptions(options);
             core =
                     new Core(
                             node,
                             home,
-                            scripts == null
-                                    ? null
-                                    : shares ->
-                                            scripts.createInterpreter(options.limits(), shares));
+                            options.get(Option.SCRIPTS) ? scripts::createInterpreter : null);
             loop.onShortage(core::repair);
             loop.onShortage(_ -> sockets.passOutput()); // before the listener closes the sockets
             sockets.start();
             compactions = new Compactions(core.stores(), cluster);
-            backups = new Backups(options.backup(), core.stores(), cluster);
+            backups = new Backups(options.find(Option.BACKUP), core.stores(), cluster);
             listener =
                     SocketTransport.listen(
                             sockets,
                             options.address(),
-                            options.tls(),
+                            options.find(Option.TLS),
                             node.clients(),
                             core::connect);
             begin(options);
@@ -149,7 +148,7 @@ public final class LogKVServer implements AutoCloseable {
     private static CertificateWatch watchCertificates(
             ServerOptions options, @Nullable Cluster cluster) {
         var watched = new ArrayList<CertificateWatch.Watched>();
-        Tls tls = options.tls();
+        Tls tls = options.find(Option.TLS);
         if (tls != null) {
             watched.add(new CertificateWatch.Watched("server", tls.files(), _ -> {}));
         }
@@ -170,7 +169,7 @@ public final class LogKVServer implements AutoCloseable {
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
     private void begin(ServerOptions options) {
-        Optional.ofNullable(options.ports().unixSocket()).ifPresent(listener::listenAlso);
+        Optional.ofNullable(options.find(Option.UNIX_SOCKET)).ifPresent(listener::listenAlso);
         Node node = core.node();
         var deployment =
                 new Deployment(
@@ -178,21 +177,24 @@ public final class LogKVServer implements AutoCloseable {
                         node.diskBound(),
                         cluster,
                         node.sentinelName(),
-                        options.durability(),
+                        options.get(Option.DURABILITY),
                         listener::address,
-                        options.ports().ioThreads(),
+                        options.get(Option.IO_THREADS),
                         options.ports().settings(),
                         compactions,
                         backups);
-        InetSocketAddress httpAddress = options.httpAddress();
+        InetSocketAddress httpAddress = options.ports().httpAddress();
         HttpPort port =
                 httpAddress == null
                         ? null
                         : new HttpPort(
                                 httpAddress,
-                                options.tls(),
+                                options.find(Option.TLS),
                                 certificates,
-                                options.httpAccess(node.acl(), core.commands()),
+                                new Access(
+                                        options.get(Option.HTTP_HOSTS),
+                                        node.acl(),
+                                        core.commands()),
                                 deployment,
                                 node.statistics(),
                                 node.slowLog());
@@ -204,7 +206,7 @@ public final class LogKVServer implements AutoCloseable {
             }
         }
         Commands.declare(core, deployment);
-        if (options.hasShutdownCommand()) {
+        if (options.get(Option.SHUTDOWN_COMMAND)) {
             core.shutdown().enable(() -> ended.complete(true));
         }
         backups.start();

@@ -49,7 +49,7 @@ record NodeName(String host, @Nullable Integer port, @Nullable Integer raftPort)
                         clients,
                         Objects.requireNonNullElse(
                                 raftPort, clients + own.raftPort() - own.port()));
-        if (address.raftPort() < 1 || address.raftPort() > ServerOptions.PORT_MAX) {
+        if (address.raftPort() < 1 || address.raftPort() > Option.PORT_MAX) {
             throw new IllegalArgumentException(
                     "the Raft port of %s would be %s; give it as HOST:PORT@RAFTPORT"
                             .formatted(address.forClients(), address.raftPort()));

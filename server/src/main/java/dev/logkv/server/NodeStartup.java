@@ -82,7 +82,7 @@ final class NodeStartup {
                 && (recorded != null || name != null || given.peers().isEmpty())) {
             NodeCertificate.check(given.credentials().chain().getFirst(), address.host());
         }
-        InetSocketAddress http = options.httpAddress();
+        InetSocketAddress http = options.ports().httpAddress();
         if (bound.raftPort() == bound.port()
                 || (http != null && http.getPort() == bound.raftPort())) {
             throw new IllegalArgumentException(
@@ -115,7 +115,7 @@ final class NodeStartup {
     Cluster open(Consumer<LogKV> preparer) {
         if (!address.equals(recorded)) {
             Listener.checkFree(options.address());
-            Optional.ofNullable(options.httpAddress()).ifPresent(Listener::checkFree);
+            Optional.ofNullable(options.ports().httpAddress()).ifPresent(Listener::checkFree);
         }
         return provider.open(
                 new NodeSettings(
@@ -126,7 +126,7 @@ final class NodeStartup {
                         given.credentials(),
                         options::storeOptions,
                         options.storeOptions().build().memoryBudget(),
-                        options.clock(),
+                        options.get(Option.CLOCK),
                         preparer,
                         bound.raftPort(),
                         given.policy()));
@@ -153,7 +153,7 @@ final class NodeStartup {
         }
         int raftPort =
                 Objects.requireNonNullElse(given.raftPort(), clients.getPort() + RAFT_PORT_OFFSET);
-        if (raftPort > ServerOptions.PORT_MAX) {
+        if (raftPort > Option.PORT_MAX) {
             throw new IllegalArgumentException(
                     "the default Raft port, the port plus 10000, would be %s; set a Raft port of at most 65535"
                             .formatted(raftPort));
@@ -199,10 +199,10 @@ final class NodeStartup {
         if (given.lostCluster() != null) {
             return new NodeAddress(
                     Objects.requireNonNullElse(host(), fixed.host()),
-                    Objects.requireNonNullElse(options.ports().port(), fixed.port()),
+                    Objects.requireNonNullElse(options.find(Option.PORT), fixed.port()),
                     Objects.requireNonNullElse(given.raftPort(), fixed.raftPort()));
         }
-        checkSame("port", options.ports().port(), fixed.port());
+        checkSame("port", options.find(Option.PORT), fixed.port());
         checkSame("Raft port", given.raftPort(), fixed.raftPort());
         // Other bind addresses may differ from the host, behind NAT.
         InetAddress bind = options.ports().bind();
@@ -298,7 +298,7 @@ final class NodeStartup {
 
     /** A member's certificate may come from any issuer that this node knows. */
     private @Nullable ClientTls clientTls() {
-        Tls tls = options.tls();
+        Tls tls = options.find(Option.TLS);
         if (tls == null) {
             return null;
         }

@@ -2,7 +2,6 @@ package dev.logkv.server;
 
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
-import dev.logkv.server.net.UnixSocket;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -11,37 +10,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where a server listens. Null means not given, because a node of a cluster has other defaults.
- *
- * @param bind the first address, which is a loopback address only if all are
- * @param httpHosts the host names that HTTP requests may use
- * @param ioThreads see {@link ServerOptions.Builder#ioThreads}
- */
-record PortOptions(
-        @Nullable InetAddress bind,
-        List<InetAddress> moreBinds,
-        @Nullable Integer port,
-        @Nullable Integer httpPort,
-        Set<String> httpHosts,
-        @Nullable Tls tls,
-        int ioThreads,
-        @Nullable UnixSocket unixSocket,
-        int keepAliveSeconds) {
+/** Where a server listens. */
+record PortOptions(Option.Values values) {
 
     private static final int PORT_DEFAULT = 6379;
 
     PortOptions {
-        httpHosts = Set.copyOf(httpHosts);
+        Integer httpPort = values.find(Option.HTTP_PORT);
         if (httpPort != null
                 && httpPort != 0
-                && httpPort.equals(Objects.requireNonNullElse(port, PORT_DEFAULT))) {
+                && httpPort.equals(
+                        Objects.requireNonNullElse(values.find(Option.PORT), PORT_DEFAULT))) {
             throw new IllegalArgumentException(
                     "the HTTP port and the Redis port are both " + httpPort + "; they must differ");
         }
@@ -79,29 +60,32 @@ record PortOptions(
                 .toList();
     }
 
-    PortOptions at(InetAddress newBind, int newPort) {
-        return new PortOptions(
-                newBind,
-                moreBinds,
-                newPort,
-                httpPort,
-                httpHosts,
-                tls,
-                ioThreads,
-                unixSocket,
-                keepAliveSeconds);
+    /**
+     * Returns the first address, which is a loopback address only if all are; null if not given.
+     */
+    @Nullable InetAddress bind() {
+        List<InetAddress> all = values.find(Option.BIND);
+        return all == null ? null : all.getFirst();
+    }
+
+    List<InetAddress> moreBinds() {
+        List<InetAddress> all = values.find(Option.BIND);
+        return all == null ? List.of() : all.subList(1, all.size());
     }
 
     InetSocketAddress address() {
-        return new InetSocketAddress(host(), Objects.requireNonNullElse(port, PORT_DEFAULT));
+        return new InetSocketAddress(
+                host(), Objects.requireNonNullElse(values.find(Option.PORT), PORT_DEFAULT));
     }
 
     @Nullable InetSocketAddress httpAddress() {
+        Integer httpPort = values.find(Option.HTTP_PORT);
         return httpPort == null ? null : new InetSocketAddress(host(), httpPort);
     }
 
     /** Returns where other machines can connect without a certificate, or null if nowhere. */
     @Nullable String exposedAddress() {
+        Tls tls = values.find(Option.TLS);
         return host().isLoopbackAddress() || (tls != null && tls.isMutual())
                 ? null
                 : host().getHostAddress();
@@ -109,17 +93,9 @@ record PortOptions(
 
     /** Returns the values of the parameters of {@code CONFIG} that only these options determine. */
     Map<String, String> settings() {
-        var settings = new TreeMap<String, String>();
-        settings.put(
-                "bind",
-                Stream.concat(Stream.of(host()), moreBinds.stream())
-                        .map(InetAddress::getHostAddress)
-                        .collect(Collectors.joining(" ")));
+        Map<String, String> settings = values.parameters();
         settings.put("tcp-backlog", Integer.toString(Listener.BACKLOG));
-        settings.put("unixsocket", unixSocket == null ? "" : unixSocket.file().toString());
-        settings.put(
-                "unixsocketperm",
-                Integer.toOctalString(unixSocket == null ? 0 : unixSocket.mode()));
+        Tls tls = values.find(Option.TLS);
         if (tls != null) {
             settings.putAll(tls.files().settings());
             settings.put("tls-auth-clients", tls.isMutual() ? "yes" : "no");
@@ -128,6 +104,6 @@ record PortOptions(
     }
 
     private InetAddress host() {
-        return Objects.requireNonNullElse(bind, InetAddress.getLoopbackAddress());
+        return Objects.requireNonNullElse(bind(), InetAddress.getLoopbackAddress());
     }
 }

@@ -1,18 +1,20 @@
 package dev.logkv.server;
 
-import dev.logkv.server.connection.Limits;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.InterpreterProvider;
-import java.time.Duration;
 import java.util.ServiceLoader;
 
-/** The settings of a server that runs scripts. */
-record ScriptOptions(Duration timeMax, long bytesMax, InterpreterProvider provider) {
+/** Creates the interpreters of a server that runs scripts. */
+record ScriptOptions(ServerOptions options) {
 
     /** Creates one of several interpreters that share the memory limit equally. */
-    Interpreter createInterpreter(Limits limits, int shares) {
-        return provider.create(
-                new Interpreter.Limits(timeMax, bytesMax / shares, limits.commandBytesMax()));
+    Interpreter createInterpreter(int shares) {
+        var limits =
+                new Interpreter.Limits(
+                        options.get(Option.SCRIPT_TIME_MAX),
+                        options.get(Option.SCRIPT_BYTES_MAX) / shares,
+                        options.limits().commandBytesMax());
+        return options.get(Option.INTERPRETER).create(limits);
     }
 
     /** Creates an interpreter with the provider on the class path, which loads native code. */

@@ -10,23 +10,15 @@ import dev.logkv.server.acl.AclFile;
 import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
-import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.control.Backups;
-import dev.logkv.server.http.Access;
 import dev.logkv.server.keyspace.EvictionPolicy;
-import dev.logkv.server.lane.ShardThreads;
-import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
-import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.spi.InterpreterProvider;
-import dev.logkv.server.spi.NodeSettings;
-import dev.logkv.server.spi.Topology;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -37,49 +29,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link LogKVServer}. Immutable and thread-safe. */
 public final class ServerOptions {
-    static final int PORT_MAX = 65_535;
-
-    private static final int SHARDS_MAX = Topology.SHARDS_MAX;
-    private static final long MEMORY_BYTES_MIN = 4 << 20;
-
     /** A smaller store could not be sure to make room for the writes of a full round. */
     private static final long DISK_BYTES_MIN = 32 << 20;
 
+    private final Option.Values values;
     private final PortOptions ports;
-    private final StoreOptions stores;
-    private final UserOptions users;
     private final ClusterOptions cluster;
-    private final @Nullable ScriptOptions scripts;
     private final Limits limits;
-    private final NotificationClasses notifications;
-    private final boolean hasShutdownCommand;
-    private final InstantSource clock;
 
-    private ServerOptions(
-            PortOptions ports,
-            StoreOptions stores,
-            UserOptions users,
-            ClusterOptions cluster,
-            @Nullable ScriptOptions scripts,
-            Limits limits,
-            NotificationClasses notifications,
-            boolean hasShutdownCommand,
-            InstantSource clock) {
-        var _ = users.source(ports).read(); // fails if they are not safe to serve on these ports
-        this.ports = ports;
-        this.stores = stores;
-        this.users = users;
-        this.cluster = cluster;
-        this.scripts = scripts;
-        this.limits = limits;
-        this.notifications = notifications;
-        this.hasShutdownCommand = hasShutdownCommand;
-        this.clock = clock;
+    private ServerOptions(Option.Values values) {
+        this.values = values;
+        ports = new PortOptions(values);
+        cluster = ClusterOptions.of(values);
+        limits =
+                Limits.of(
+                        get(Option.CLIENTS_MAX),
+                        get(Option.MEMORY_BYTES),
+                        get(Option.ROUND_NANOS_MAX),
+                        get(Option.SHARD_THREADS));
+        var _ = users().read(); // fails if they are not safe to serve on these ports
         var _ = newDiskBound(); // fails for a policy without a bound
     }
 
@@ -100,32 +73,31 @@ public final class ServerOptions {
      * {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
      */
     public Options.Builder storeOptions() {
-        return stores.forEngine();
+        return StoreOptions.of(values);
     }
 
+    /** Returns the same with a store's own compression, unless one was set. */
     Options.Builder storeOptions(Path store) {
-        return stores.forEngine(store);
+        Compression given = find(Option.COMPRESSION);
+        return storeOptions().compression(given != null ? given : LogKV.compressionOf(store));
     }
 
-    Backups.@Nullable Target backup() {
-        return stores.backup();
+    <T> T get(Option<T> option) {
+        return values.get(option);
+    }
+
+    <T> @Nullable T find(Option<T> option) {
+        return values.find(option);
     }
 
     DiskBound newDiskBound() {
-        return new DiskBound(stores.diskBytesMax(), stores.evictionPolicy());
+        return new DiskBound(get(Option.DISK_BYTES_MAX), get(Option.EVICTION_POLICY));
     }
 
     ServerOptions listeningOn(InetAddress bind, int port) {
-        return new ServerOptions(
-                ports.at(bind, port),
-                stores,
-                users,
-                cluster,
-                scripts,
-                limits,
-                notifications,
-                hasShutdownCommand,
-                clock);
+        List<InetAddress> binds =
+                Stream.concat(Stream.of(bind), ports.moreBinds().stream()).toList();
+        return new ServerOptions(values.with(Option.BIND, binds).with(Option.PORT, port));
     }
 
     PortOptions ports() {
@@ -140,98 +112,27 @@ public final class ServerOptions {
         return cluster;
     }
 
-    NotificationClasses notifications() {
-        return notifications;
-    }
-
-    boolean hasShutdownCommand() {
-        return hasShutdownCommand;
-    }
-
-    /** Returns null if scripts are disabled. */
-    @Nullable ScriptOptions scripts() {
-        return scripts;
-    }
-
-    @Nullable InetSocketAddress httpAddress() {
-        return ports.httpAddress();
-    }
-
-    Access httpAccess(Acl acl, CommandTable commands) {
-        return new Access(ports.httpHosts(), acl, commands);
-    }
-
-    @Nullable Tls tls() {
-        return ports.tls();
-    }
-
-    Durability durability() {
-        return stores.durability();
-    }
-
     UserSource users() {
-        return users.source(ports);
+        return new UserSource(
+                find(Option.ACL_FILE),
+                Commands.NAMES,
+                find(Option.PASSWORD),
+                ports.exposedAddress());
     }
 
+    /** Returns the login of a node that joins, and so is a client of a member. */
     @Nullable Login joinLogin() {
-        return users.joinLogin();
+        Login given = find(Option.JOIN_LOGIN);
+        return given != null ? given : Login.of(null, find(Option.PASSWORD));
     }
 
     Limits limits() {
         return limits;
     }
 
-    InstantSource clock() {
-        return clock;
-    }
-
     /** Collects the settings. Not thread-safe. */
     public static final class Builder {
-        private @Nullable InetAddress bind;
-        private List<InetAddress> moreBinds = List.of();
-        private @Nullable Integer port;
-        private @Nullable Integer httpPort;
-        private final Set<String> httpHosts = new HashSet<>();
-        private @Nullable Tls tls;
-        private @Nullable UnixSocket unixSocket;
-        private int keepAliveSeconds = Clients.KEEP_ALIVE_SECONDS_DEFAULT;
-        private int ioThreads =
-                SocketThreads.defaultCount(Runtime.getRuntime().availableProcessors());
-        private int shardThreads =
-                ShardThreads.defaultCount(Runtime.getRuntime().availableProcessors());
-        private boolean sync;
-        private Backups.@Nullable Target backup;
-        private @Nullable Compression compression;
-        private boolean verifyReads = true;
-        private long diskBytesMax;
-        private EvictionPolicy evictionPolicy = EvictionPolicy.NOEVICTION;
-        private long scrubBytesPerSecond = Options.defaults().scrubBytesPerSecond();
-        private @Nullable String password;
-        private @Nullable Path aclFile;
-        private @Nullable Login joinLogin;
-        private int clientsMax = 16_384;
-        private long memoryBytes = Runtime.getRuntime().maxMemory();
-        private long roundNanosMax = TimeUnit.MILLISECONDS.toNanos(10);
-        private InstantSource clock = InstantSource.system();
-        private NotificationClasses notifications = NotificationClasses.NONE;
-        private boolean hasShutdownCommand;
-        private boolean scripts;
-        private InterpreterProvider interpreter = ScriptOptions::fromClassPath;
-        private Duration scriptTimeMax = Duration.ofSeconds(5);
-        private long scriptBytesMax = 128 << 20;
-        private @Nullable Integer shards;
-        private @Nullable Endpoint member;
-        private @Nullable String lostCluster;
-        private @Nullable Integer raftPort;
-        private @Nullable NodeName advertised;
-        private List<NodeName> peers = List.of();
-        private int peerShards = 1;
-        private @Nullable String sentinelName;
-        private boolean hasLocalEvents;
-        private String zone = NodeSettings.Policy.DEFAULT.zone();
-        private Duration electionTimeout = NodeSettings.Policy.DEFAULT.electionTimeout();
-        private Duration repairAfter = NodeSettings.Policy.DEFAULT.repairAfter();
-        private @Nullable TlsFiles clusterTls;
+        private Option.Values values = Option.Values.NONE;
 
         private Builder() {}
 
@@ -250,10 +151,7 @@ public final class ServerOptions {
          * node's Raft port.
          */
         public Builder bind(List<InetAddress> addresses) {
-            List<InetAddress> all = PortOptions.toBind(addresses);
-            bind = all.getFirst();
-            moreBinds = all.subList(1, all.size());
-            return this;
+            return set(Option.BIND, PortOptions.toBind(addresses));
         }
 
         /**
@@ -261,8 +159,7 @@ public final class ServerOptions {
          * a cluster needs a fixed port, and a restart takes it from the directory.
          */
         public Builder port(int port) {
-            this.port = (int) checked("port", port, 0, PORT_MAX);
-            return this;
+            return set(Option.PORT, port);
         }
 
         /**
@@ -272,8 +169,7 @@ public final class ServerOptions {
          * @throws IllegalArgumentException if the directory is missing, or the file is no socket
          */
         public Builder unixSocket(Path file, int mode) {
-            unixSocket = new UnixSocket(file, mode);
-            return this;
+            return set(Option.UNIX_SOCKET, new UnixSocket(file, mode));
         }
 
         /**
@@ -281,14 +177,7 @@ public final class ServerOptions {
          * none.
          */
         public Builder tcpKeepAliveSeconds(int seconds) {
-            keepAliveSeconds =
-                    (int)
-                            checked(
-                                    "the TCP keepalive in seconds",
-                                    seconds,
-                                    0,
-                                    Clients.KEEP_ALIVE_SECONDS_MAX);
-            return this;
+            return set(Option.KEEP_ALIVE_SECONDS, seconds);
         }
 
         /**
@@ -298,8 +187,7 @@ public final class ServerOptions {
          * @param port 0 chooses a free one, which {@link LogKVServer#httpAddress} returns
          */
         public Builder httpPort(int port) {
-            httpPort = (int) checked("httpPort", port, 0, PORT_MAX);
-            return this;
+            return set(Option.HTTP_PORT, port);
         }
 
         /**
@@ -311,8 +199,9 @@ public final class ServerOptions {
                 throw new IllegalArgumentException(
                         "'" + name + "' is not a host name; give it without scheme and port");
             }
-            httpHosts.add(name.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT));
-            return this;
+            var hosts = new HashSet<>(values.get(Option.HTTP_HOSTS));
+            hosts.add(name.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT));
+            return set(Option.HTTP_HOSTS, Set.copyOf(hosts));
         }
 
         /**
@@ -325,8 +214,7 @@ public final class ServerOptions {
          * @throws java.io.UncheckedIOException if a file cannot be read
          */
         public Builder tls(Path certificates, Path key) {
-            tls = new Tls(certificates, key, null);
-            return this;
+            return set(Option.TLS, new Tls(certificates, key, null));
         }
 
         /**
@@ -336,8 +224,7 @@ public final class ServerOptions {
          * @param authorities a PEM file; every certificate that one of these has issued is accepted
          */
         public Builder mutualTls(Path certificates, Path key, Path authorities) {
-            tls = new Tls(certificates, key, Objects.requireNonNull(authorities));
-            return this;
+            return set(Option.TLS, new Tls(certificates, key, Objects.requireNonNull(authorities)));
         }
 
         /**
@@ -346,8 +233,7 @@ public final class ServerOptions {
          * default up to four cores; with more, it is half the cores, and at most 8.
          */
         public Builder ioThreads(int threads) {
-            ioThreads = (int) checked("ioThreads", threads, 1, SocketThreads.COUNT_MAX);
-            return this;
+            return set(Option.IO_THREADS, threads);
         }
 
         /**
@@ -357,8 +243,7 @@ public final class ServerOptions {
          * 0 with one core.
          */
         public Builder shardThreads(int threads) {
-            shardThreads = (int) checked("shardThreads", threads, 0, ShardThreads.COUNT_MAX);
-            return this;
+            return set(Option.SHARD_THREADS, threads);
         }
 
         /**
@@ -366,8 +251,7 @@ public final class ServerOptions {
          * write survives a process crash, and is fsynced within the store's sync interval.
          */
         public Builder sync(boolean sync) {
-            this.sync = sync;
-            return this;
+            return set(Option.DURABILITY, sync ? Durability.SYNC : Durability.BUFFERED);
         }
 
         /** Requires a password, which clients send as UTF-8. It must not be empty. */
@@ -375,8 +259,7 @@ public final class ServerOptions {
             if (password.isEmpty()) {
                 throw new IllegalArgumentException("the password is empty");
             }
-            this.password = password;
-            return this;
+            return set(Option.PASSWORD, password);
         }
 
         /**
@@ -391,14 +274,12 @@ public final class ServerOptions {
          */
         public Builder aclFile(Path file) {
             var _ = AclFile.read(file, Commands.NAMES);
-            aclFile = file;
-            return this;
+            return set(Option.ACL_FILE, file);
         }
 
         /** Sets the maximum number of connections; 16,384 by default. */
         public Builder clientsMax(int clients) {
-            clientsMax = (int) checked("clientsMax", clients, 1, Integer.MAX_VALUE);
-            return this;
+            return set(Option.CLIENTS_MAX, clients);
         }
 
         /**
@@ -406,8 +287,7 @@ public final class ServerOptions {
          * default is the whole heap, so a host program that needs much of it should set less.
          */
         public Builder memoryBytes(long bytes) {
-            memoryBytes = checked("memoryBytes", bytes, MEMORY_BYTES_MIN, Long.MAX_VALUE);
-            return this;
+            return set(Option.MEMORY_BYTES, bytes);
         }
 
         /**
@@ -423,8 +303,7 @@ public final class ServerOptions {
                                 + classes
                                 + "'; must be letters of Ag$lshzxeKEtmdn");
             }
-            notifications = parsed;
-            return this;
+            return set(Option.NOTIFICATIONS, parsed);
         }
 
         /**
@@ -433,8 +312,7 @@ public final class ServerOptions {
          * default, events reach the subscribers of all nodes. Give it to every node.
          */
         public Builder localKeyspaceEvents(boolean local) {
-            hasLocalEvents = local;
-            return this;
+            return set(Option.LOCAL_EVENTS, local);
         }
 
         /**
@@ -442,8 +320,7 @@ public final class ServerOptions {
          * {@link LogKVServer#awaitClose} return, and the program must then close the server.
          */
         public Builder shutdownCommand(boolean enabled) {
-            hasShutdownCommand = enabled;
-            return this;
+            return set(Option.SHUTDOWN_COMMAND, enabled);
         }
 
         /**
@@ -452,8 +329,7 @@ public final class ServerOptions {
          * {@code logkv-lz4} on the class path. The nodes of a cluster may differ.
          */
         public Builder compression(Compression compression) {
-            this.compression = Objects.requireNonNull(compression);
-            return this;
+            return set(Option.COMPRESSION, compression);
         }
 
         /**
@@ -461,17 +337,18 @@ public final class ServerOptions {
          * default. Without it, a command such as {@code APPEND} can store a corrupt value again.
          */
         public Builder verifyReads(boolean enabled) {
-            verifyReads = enabled;
-            return this;
+            return set(Option.VERIFY_READS, enabled);
         }
 
         /**
          * Sets {@link Options.Builder#scrubBytesPerSecond} for each store that the server opens.
          */
         public Builder scrubBytesPerSecond(long bytes) {
-            scrubBytesPerSecond =
-                    Options.builder().scrubBytesPerSecond(bytes).build().scrubBytesPerSecond();
-            return this;
+            var _ =
+                    Options.builder()
+                            .scrubBytesPerSecond(bytes)
+                            .build(); // the engine has the range
+            return set(Option.SCRUB_BYTES_PER_SECOND, bytes);
         }
 
         /**
@@ -488,8 +365,7 @@ public final class ServerOptions {
                                 bytes,
                                 DISK_BYTES_MIN >> 20));
             }
-            diskBytesMax = bytes;
-            return this;
+            return set(Option.DISK_BYTES_MAX, bytes);
         }
 
         /**
@@ -499,8 +375,7 @@ public final class ServerOptions {
          * noeviction}, which refuses writes instead.
          */
         public Builder evictionPolicy(String name) {
-            evictionPolicy = EvictionPolicy.parse(name);
-            return this;
+            return set(Option.EVICTION_POLICY, EvictionPolicy.parse(name));
         }
 
         /**
@@ -508,10 +383,10 @@ public final class ServerOptions {
          * leader does, so give every node the same repository.
          */
         public Builder backup(Backup repository, ContinuousBackup.Policy policy) {
-            backup =
+            return set(
+                    Option.BACKUP,
                     new Backups.Target(
-                            Objects.requireNonNull(repository), Objects.requireNonNull(policy));
-            return this;
+                            Objects.requireNonNull(repository), Objects.requireNonNull(policy)));
         }
 
         /**
@@ -519,8 +394,7 @@ public final class ServerOptions {
          * logkv-lua} on the class path. Allow scripts only to trusted clients.
          */
         public Builder scripts(boolean enabled) {
-            scripts = enabled;
-            return this;
+            return set(Option.SCRIPTS, enabled);
         }
 
         /** Sets the time after which a script is aborted without effects; 5 seconds by default. */
@@ -530,8 +404,7 @@ public final class ServerOptions {
                 throw new IllegalArgumentException(
                         "the time limit of scripts must be between 1 millisecond and 1 day");
             }
-            scriptTimeMax = time;
-            return this;
+            return set(Option.SCRIPT_TIME_MAX, time);
         }
 
         /**
@@ -539,10 +412,7 @@ public final class ServerOptions {
          * between 1 MiB and 2 GiB. It is outside the heap.
          */
         public Builder scriptBytesMax(long bytes) {
-            // With more, a table could reach Lua's maximum size. That error crashes the JVM if a
-            // library function causes it.
-            scriptBytesMax = checked("scriptBytesMax", bytes, 1 << 20, 2L << 30);
-            return this;
+            return set(Option.SCRIPT_BYTES_MAX, bytes);
         }
 
         /**
@@ -553,8 +423,7 @@ public final class ServerOptions {
          *     and at least one
          */
         public Builder clusterInit(int shards) {
-            this.shards = (int) checked("shards", shards, 0, SHARDS_MAX);
-            return this;
+            return set(Option.SHARDS, shards);
         }
 
         /**
@@ -570,9 +439,8 @@ public final class ServerOptions {
             if (peers.isEmpty()) {
                 throw new IllegalArgumentException("the list of peers is empty");
             }
-            this.peers = peers.stream().map(NodeName::parse).toList();
-            peerShards = (int) checked("shards", shards, 1, SHARDS_MAX);
-            return this;
+            return set(Option.PEERS, peers.stream().map(NodeName::parse).toList())
+                    .set(Option.PEER_SHARDS, shards);
         }
 
         /**
@@ -583,8 +451,7 @@ public final class ServerOptions {
          * @param cluster the id of the lost cluster, so that a repeated start cannot recover again
          */
         public Builder clusterRecover(String cluster) {
-            lostCluster = Objects.requireNonNull(cluster);
-            return this;
+            return set(Option.LOST_CLUSTER, cluster);
         }
 
         /**
@@ -595,8 +462,7 @@ public final class ServerOptions {
          * @param port that member's port for Redis clients
          */
         public Builder join(String host, int port) {
-            member = new Endpoint(host, port);
-            return this;
+            return set(Option.MEMBER, new Endpoint(host, port));
         }
 
         /**
@@ -604,14 +470,14 @@ public final class ServerOptions {
          * this node's password. The member must allow it {@code CLUSTER RAFTADDRESS}.
          */
         public Builder joinAs(String user, String password) {
-            joinLogin = new Login(Objects.requireNonNull(user), Objects.requireNonNull(password));
-            return this;
+            return set(
+                    Option.JOIN_LOGIN,
+                    new Login(Objects.requireNonNull(user), Objects.requireNonNull(password)));
         }
 
         /** Sets the port for other nodes. The default is the {@link #port} plus 10,000. */
         public Builder raftPort(int port) {
-            raftPort = (int) checked("raftPort", port, 1, PORT_MAX);
-            return this;
+            return set(Option.RAFT_PORT, port);
         }
 
         /**
@@ -622,8 +488,7 @@ public final class ServerOptions {
          *     node at other ports than it binds. Every start then needs it
          */
         public Builder advertise(String host) {
-            advertised = NodeName.parse(host);
-            return this;
+            return set(Option.ADVERTISED, NodeName.parse(host));
         }
 
         /**
@@ -631,8 +496,7 @@ public final class ServerOptions {
          * zones. The cluster remembers it.
          */
         public Builder zone(String name) {
-            zone = checkedName("zone", name);
-            return this;
+            return set(Option.ZONE, name);
         }
 
         /**
@@ -641,8 +505,7 @@ public final class ServerOptions {
          * every start.
          */
         public Builder sentinelName(String name) {
-            sentinelName = checkedName("Sentinel name", name);
-            return this;
+            return set(Option.SENTINEL_NAME, name);
         }
 
         /**
@@ -650,9 +513,7 @@ public final class ServerOptions {
          * The default is 0.6. It grows by itself on slow disks, and after failed elections.
          */
         public Builder electionTimeout(Duration timeout) {
-            checked("the election timeout in milliseconds", timeout.toMillis(), 200, 60_000);
-            electionTimeout = timeout;
-            return this;
+            return set(Option.ELECTION_TIMEOUT, timeout);
         }
 
         /**
@@ -661,13 +522,7 @@ public final class ServerOptions {
          * value.
          */
         public Builder repairAfter(Duration silence) {
-            checked(
-                    "the time before a repair in seconds",
-                    silence.toSeconds(),
-                    5,
-                    Integer.MAX_VALUE);
-            repairAfter = silence;
-            return this;
+            return set(Option.REPAIR_AFTER, silence);
         }
 
         /**
@@ -678,26 +533,24 @@ public final class ServerOptions {
          *     cluster, so they should issue none to clients
          */
         public Builder clusterTls(Path certificates, Path key, Path authorities) {
-            clusterTls = new TlsFiles(certificates, key, Objects.requireNonNull(authorities));
-            return this;
+            return set(
+                    Option.CLUSTER_TLS,
+                    new TlsFiles(certificates, key, Objects.requireNonNull(authorities)));
         }
 
         /** Enables scripts with a test's own interpreter. */
         Builder interpreter(InterpreterProvider provider) {
-            interpreter = provider;
-            return scripts(true);
+            return set(Option.INTERPRETER, provider).scripts(true);
         }
 
         /** Lifts the time limit of a round, so that a test determines which commands share one. */
         Builder untimedRounds() {
-            roundNanosMax = Long.MAX_VALUE;
-            return this;
+            return set(Option.ROUND_NANOS_MAX, Long.MAX_VALUE);
         }
 
         /** Sets the clock by which Redis keys expire, so that a test can advance it. */
         public Builder clock(InstantSource clock) {
-            this.clock = Objects.requireNonNull(clock);
-            return this;
+            return set(Option.CLOCK, clock);
         }
 
         /**
@@ -708,67 +561,12 @@ public final class ServerOptions {
          *     or a node is to both found and join a cluster
          */
         public ServerOptions build() {
-            return new ServerOptions(
-                    new PortOptions(
-                            bind,
-                            moreBinds,
-                            port,
-                            httpPort,
-                            httpHosts,
-                            tls,
-                            ioThreads,
-                            unixSocket,
-                            keepAliveSeconds),
-                    new StoreOptions(
-                            sync ? Durability.SYNC : Durability.BUFFERED,
-                            memoryBytes,
-                            compression,
-                            verifyReads,
-                            scrubBytesPerSecond,
-                            diskBytesMax,
-                            evictionPolicy,
-                            backup),
-                    new UserOptions(password, aclFile, joinLogin),
-                    new ClusterOptions(
-                            shards,
-                            member,
-                            lostCluster,
-                            raftPort,
-                            advertised,
-                            clusterTls,
-                            peers,
-                            peerShards,
-                            new NodeSettings.Policy(zone, electionTimeout, repairAfter),
-                            sentinelName,
-                            hasLocalEvents),
-                    scripts ? new ScriptOptions(scriptTimeMax, scriptBytesMax, interpreter) : null,
-                    Limits.of(clientsMax, memoryBytes, roundNanosMax, shardThreads),
-                    notifications,
-                    hasShutdownCommand,
-                    clock);
+            return new ServerOptions(values);
         }
 
-        private static String checkedName(String subject, String name) {
-            if (!name.matches("[\\w.-]{1,64}")) {
-                throw new IllegalArgumentException(
-                        "the %s is '%s'; must be 1 to 64 letters, digits, hyphens, dots or underscores"
-                                .formatted(subject, name));
-            }
-            return name;
-        }
-
-        private static long checked(String name, long value, long min, long max) {
-            if (value < min || value > max) {
-                throw new IllegalArgumentException(
-                        String.format(
-                                Locale.ROOT,
-                                "%s is %,d; must be between %,d and %,d",
-                                name,
-                                value,
-                                min,
-                                max));
-            }
-            return value;
+        private <T> Builder set(Option<T> option, T value) {
+            values = values.with(option, value);
+            return this;
         }
     }
 }

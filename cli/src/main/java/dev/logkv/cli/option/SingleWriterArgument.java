@@ -11,10 +11,6 @@ public final class SingleWriterArgument {
                     "Write backups without conditional requests, for an object store that lacks them. Two writers at once can then corrupt the backups.")
     private boolean isSet;
 
-    public boolean isSet() {
-        return isSet;
-    }
-
     public Backup applyTo(Backup repository) {
         return isSet ? repository.asOnlyWriter() : repository;
     }

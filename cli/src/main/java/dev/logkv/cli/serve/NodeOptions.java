@@ -1,5 +1,18 @@
 package dev.logkv.cli.serve;
 
+import static dev.logkv.cli.serve.ServeOptions.ADVERTISE;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_INIT;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_PEERS;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_RECOVER;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_CA;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_CERT;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_KEY;
+import static dev.logkv.cli.serve.ServeOptions.JOIN;
+import static dev.logkv.cli.serve.ServeOptions.JOIN_PASSWORD_FILE;
+import static dev.logkv.cli.serve.ServeOptions.JOIN_USER;
+import static dev.logkv.cli.serve.ServeOptions.RESTORE_IF_EMPTY;
+import static dev.logkv.cli.serve.ServeOptions.SHARDS;
+
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.PasswordSource;
@@ -16,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks the cluster options of the {@code serve} command, and passes them on to the server's. */
 final class NodeOptions {
 
-    private static final int SHARDS_MAX = 256;
-
     private NodeOptions() {}
 
     /**
@@ -28,78 +39,63 @@ final class NodeOptions {
      * @param password the node's own, if it has one
      */
     static void add(
-            NodeArguments given,
+            ServeArguments given,
             @Nullable InetAddress bind,
             boolean isMember,
             @Nullable String password,
             Streams streams,
             ServerOptions.Builder options)
             throws IOException {
-        checkStart(given, isMember);
         if (bind != null && (isMember || given.foundsOrJoins())) {
             checkBind(given, bind, isMember);
         }
-        if (given.peers != null) {
+        if (given.has(CLUSTER_PEERS)) {
             options.clusterPeers(
-                    List.of(given.peers.strip().split("\\s*,\\s*|\\s+")),
-                    Objects.requireNonNullElse(given.shards, 1));
+                    List.of(given.get(CLUSTER_PEERS).strip().split("\\s*,\\s*|\\s+")),
+                    given.get(SHARDS, 1));
         }
-        if (given.founds) {
-            options.clusterInit(Objects.requireNonNullElse(given.shards, 0));
+        if (given.has(CLUSTER_INIT)) {
+            options.clusterInit(given.get(SHARDS, 0));
         }
-        if (given.member != null) {
-            Endpoint member = Endpoint.parse(given.member);
+        if (given.has(JOIN)) {
+            Endpoint member = Endpoint.parse(given.get(JOIN));
             options.join(member.host(), member.port());
         }
-        if (given.joinUser != null || given.joinPasswordFile != null) {
-            if (given.member == null) {
-                throw CommandFailure.usage("--join-user and --join-password-file need --join");
-            }
-            if (!isMember) { // the file may be gone once it has served its purpose
-                options.joinAs(
-                        Objects.requireNonNullElse(given.joinUser, "default"),
-                        given.joinPasswordFile == null
-                                ? Objects.requireNonNullElse(password, "")
-                                : PasswordSource.ofFile(given.joinPasswordFile, streams));
-            }
+        // The file may be gone once it has served its purpose.
+        if (!isMember && (given.has(JOIN_USER) || given.has(JOIN_PASSWORD_FILE))) {
+            options.joinAs(
+                    given.get(JOIN_USER, "default"),
+                    given.has(JOIN_PASSWORD_FILE)
+                            ? PasswordSource.ofFile(given.get(JOIN_PASSWORD_FILE), streams)
+                            : Objects.requireNonNullElse(password, ""));
         }
-        OptionValue.pass("--cluster-recover", given.lostCluster, options::clusterRecover);
-        if (given.raftPort != null) {
-            options.raftPort(NumberOption.checkedPort("--raft-port", given.raftPort, 1));
+        addTls(given, options);
+        if (given.has(RESTORE_IF_EMPTY) && given.foundsOrJoins() && !given.has(CLUSTER_INIT)) {
+            throw CommandFailure.usage(
+                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-init, on the first node");
         }
-        OptionValue.pass("--advertise", given.host, options::advertise);
-        OptionValue.pass("--sentinel-name", given.sentinelName, options::sentinelName);
-        addPolicy(given, options);
-        addTls(given.certificates, given.key, given.authorities, options);
     }
 
-    private static void addPolicy(NodeArguments given, ServerOptions.Builder options) {
-        OptionValue.pass("--zone", given.zone, options::zone);
-        OptionValue.pass("--election-timeout", given.electionTimeout, options::electionTimeout);
-        OptionValue.pass("--repair-after", given.repairAfter, options::repairAfter);
-    }
-
-    private static void checkStart(NodeArguments given, boolean isMember) {
-        if (given.founds && given.member != null) {
+    /** Fails unless the options agree with each other and the directory on how the node starts. */
+    static void checkStart(ServeArguments given, boolean isMember) {
+        if (given.has(CLUSTER_INIT) && given.has(JOIN)) {
             throw CommandFailure.usage("give either --cluster-init or --join, not both");
         }
-        if (given.peers != null && (given.founds || given.member != null)) {
+        if (given.has(CLUSTER_PEERS) && (given.has(CLUSTER_INIT) || given.has(JOIN))) {
             throw CommandFailure.usage(
                     "--cluster-peers founds or joins a cluster by itself; omit --cluster-init and --join");
         }
-        if (given.lostCluster != null && (given.founds || given.member != null || !isMember)) {
+        if (given.has(CLUSTER_RECOVER)
+                && (given.has(CLUSTER_INIT) || given.has(JOIN) || !isMember)) {
             throw CommandFailure.usage(
                     "--cluster-recover needs the directory of a member, and neither --cluster-init nor --join");
         }
-        if (given.founds && isMember) {
+        if (given.has(CLUSTER_INIT) && isMember) {
             throw CommandFailure.usage(
                     "the directory already belongs to a cluster; start the node without --cluster-init");
         }
-        if (given.shards != null && !given.founds && given.peers == null) {
+        if (given.has(SHARDS) && !given.has(CLUSTER_INIT) && !given.has(CLUSTER_PEERS)) {
             throw CommandFailure.usage("--shards needs --cluster-init or --cluster-peers");
-        }
-        if (given.shards != null) {
-            NumberOption.checked("--shards", given.shards, 1, SHARDS_MAX);
         }
         if (given.describesNode() && !given.foundsOrJoins() && !isMember) {
             throw CommandFailure.usage(
@@ -107,23 +103,25 @@ final class NodeOptions {
         }
     }
 
-    private static void checkBind(NodeArguments given, InetAddress bind, boolean isMember) {
-        if (bind.isAnyLocalAddress() && given.host == null && given.peers == null && !isMember) {
+    private static void checkBind(ServeArguments given, InetAddress bind, boolean isMember) {
+        if (bind.isAnyLocalAddress()
+                && !given.has(ADVERTISE)
+                && !given.has(CLUSTER_PEERS)
+                && !isMember) {
             throw CommandFailure.usage(
                     "a node on all addresses needs --advertise HOST, at which clients and other nodes reach it");
         }
-        if (!bind.isLoopbackAddress() && given.authorities == null) {
+        if (!bind.isLoopbackAddress() && !given.has(CLUSTER_TLS_CA)) {
             throw CommandFailure.usage(
                     "other machines can reach the Raft port, so nodes must authenticate: give --cluster-tls-cert, --cluster-tls-key and --cluster-tls-ca");
         }
     }
 
-    private static void addTls(
-            @Nullable Path certificates,
-            @Nullable Path key,
-            @Nullable Path authorities,
-            ServerOptions.Builder options)
+    private static void addTls(ServeArguments given, ServerOptions.Builder options)
             throws IOException {
+        Path certificates = given.find(CLUSTER_TLS_CERT);
+        Path key = given.find(CLUSTER_TLS_KEY);
+        Path authorities = given.find(CLUSTER_TLS_CA);
         if (certificates != null && key != null && authorities != null) {
             PemFiles.read(
                     () -> options.clusterTls(certificates, key, authorities),

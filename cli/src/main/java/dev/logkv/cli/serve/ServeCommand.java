@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         name = "serve",
         header = "Serve a store to Redis clients.",
         sortOptions = false,
-        modelTransformer = OptionalDirectory.class,
+        modelTransformer = ServeCommand.Rows.class,
         description = {
             "Creates the store if it does not exist. Runs until Ctrl-C or SIGTERM, then sends the"
                     + " pending replies, fsyncs the store and exits with 0. The log goes to standard"
@@ -70,8 +70,18 @@ public final class ServeCommand implements Callable<Integer> {
                     "Check the settings, print them with their origins, and exit without serving.")
     private boolean checks;
 
-    @Mixin private ServeArguments arguments;
-    @Mixin private StoreArguments store;
+    private final StoreArguments store = new StoreArguments();
+
+    /** Adds the {@link ServeOptions}, and then those of the store. */
+    static final class Rows implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            ServeOptions.all().forEach(option -> option.addTo(command));
+            var serve = (ServeCommand) command.userObject();
+            command.addMixin("store", CommandSpec.forAnnotatedObject(serve.store));
+            return new OptionalDirectory().transform(command);
+        }
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -82,14 +92,15 @@ public final class ServeCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "Missing required parameter: 'DIR'; or set LOGKV_DIR, or 'dir' in the file of --config");
         }
-        arguments.password = configuration.password();
+        var arguments = new ServeArguments(spec, configuration.password());
         try (var stop = new StopSignal()) {
-            return stop.exitWith(serve(configuration.report(), stop));
+            return stop.exitWith(serve(arguments, configuration.report(), stop));
         }
     }
 
     /** Reports a failure itself, because after a signal the process ends when this returns. */
-    private int serve(SettingsReport report, StopSignal stop) throws Exception {
+    private int serve(ServeArguments arguments, SettingsReport report, StopSignal stop)
+            throws Exception {
         try {
             if (Files.isRegularFile(store.directory())) {
                 throw CommandFailure.unusable(

@@ -1,5 +1,15 @@
 package dev.logkv.cli.serve;
 
+import static dev.logkv.cli.serve.ServeOptions.ADVERTISE;
+import static dev.logkv.cli.serve.ServeOptions.CLUSTER_INIT;
+import static dev.logkv.cli.serve.ServeOptions.COMPRESSION;
+import static dev.logkv.cli.serve.ServeOptions.HTTP_PORT;
+import static dev.logkv.cli.serve.ServeOptions.PORT;
+import static dev.logkv.cli.serve.ServeOptions.RESTORE_IF_EMPTY;
+import static dev.logkv.cli.serve.ServeOptions.SYNC;
+import static dev.logkv.cli.serve.ServeOptions.TLS_KEY;
+import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET;
+
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -28,7 +38,6 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -78,7 +87,7 @@ final class ServerRun {
             throws IOException {
         ServerLog.install(context.isDebug());
         boolean isMember = ClusterProvider.isMember(store.directory());
-        if (isMember || given.node.foundsOrJoins()) {
+        if (isMember || given.foundsOrJoins()) {
             limitNameCaches(); // before the first lookup
         }
         ServerSettings settings =
@@ -90,13 +99,13 @@ final class ServerRun {
                         ServerLog::warn);
         origins.forEach(ServerLog::info);
         RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
-        if (given.backup.restores) {
+        if (given.has(RESTORE_IF_EMPTY)) {
             StartupRestore.run(
-                    given.backup.repository().orElseThrow(), store.directory(), given.node);
+                    given.repository().orElseThrow(), store.directory(), given.has(CLUSTER_INIT));
         }
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
-        if (isMember || given.node.foundsOrJoins()) {
+        if (isMember || given.foundsOrJoins()) {
             run.serveNode();
         } else {
             run.serveStore();
@@ -106,17 +115,19 @@ final class ServerRun {
 
     private void serveStore() {
         if (!DiskStores.holdsStore(store.directory())) {
-            int port = Objects.requireNonNullElse(given.port, PORT_DEFAULT);
+            int port = given.get(PORT, PORT_DEFAULT);
             checkFree("--port", new InetSocketAddress(settings.bind(), port));
-            if (given.httpPort != null) {
-                checkFree("--http-port", new InetSocketAddress(settings.bind(), given.httpPort));
+            if (given.has(HTTP_PORT)) {
+                checkFree(
+                        "--http-port",
+                        new InetSocketAddress(settings.bind(), given.get(HTTP_PORT)));
             }
         }
         var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
-        try (Stores.Session session = store.open(given.compression.applyTo(stores));
+        try (Stores.Session session = store.open(given.get(COMPRESSION).applyTo(stores));
                 LogKVServer server = start(session.db(), settings.options())) {
             stop.onSignal(() -> close(server));
-            reportStart("", given.sync ? "before the reply" : "within a second");
+            reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
             reportBuckets(session.db());
             reportReady(server);
             server.awaitClose();
@@ -137,7 +148,7 @@ final class ServerRun {
                         "this directory belongs to a node that was removed from its cluster. Delete it; with an empty directory, the node can join again");
             } else {
                 reportStart(" as a node of a cluster", "on a majority before the reply");
-                if (given.node.founds) {
+                if (given.has(CLUSTER_INIT)) {
                     ServerLog.info(
                             "founded a cluster; restart this node without --cluster-init. Start each other node with an empty directory, as in: logkv serve DIR --join "
                                     + memberAddress(server));
@@ -190,7 +201,7 @@ final class ServerRun {
     }
 
     private String memberAddress(LogKVServer server) {
-        String host = given.node.host;
+        String host = given.find(ADVERTISE);
         if (host == null) {
             return format(server.address());
         }
@@ -214,16 +225,15 @@ final class ServerRun {
     }
 
     private void reportReady(LogKVServer server) {
-        given.backup
-                .repository()
+        given.repository()
                 .ifPresent(
                         repository ->
                                 ServerLog.info(
                                         "backing up continuously to " + repository.location()));
-        if (given.unixSocket != null) {
-            ServerLog.info("Unix socket at " + given.unixSocket.toAbsolutePath());
+        if (given.has(UNIX_SOCKET)) {
+            ServerLog.info("Unix socket at " + given.get(UNIX_SOCKET).toAbsolutePath());
         }
-        String scheme = given.key == null ? "http://" : "https://";
+        String scheme = given.has(TLS_KEY) ? "https://" : "http://";
         server.httpAddress()
                 .map(address -> scheme + format(address))
                 .ifPresent(

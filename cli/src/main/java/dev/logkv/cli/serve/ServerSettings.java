@@ -1,5 +1,20 @@
 package dev.logkv.cli.serve;
 
+import static dev.logkv.cli.serve.ServeOptions.ACL_FILE;
+import static dev.logkv.cli.serve.ServeOptions.BIND;
+import static dev.logkv.cli.serve.ServeOptions.COMPRESSION;
+import static dev.logkv.cli.serve.ServeOptions.HTTP_HOST;
+import static dev.logkv.cli.serve.ServeOptions.MAX_CLIENTS;
+import static dev.logkv.cli.serve.ServeOptions.PASSWORD_FILE;
+import static dev.logkv.cli.serve.ServeOptions.SCRIPTS;
+import static dev.logkv.cli.serve.ServeOptions.SCRIPT_MEMORY;
+import static dev.logkv.cli.serve.ServeOptions.SHARDS;
+import static dev.logkv.cli.serve.ServeOptions.TLS_CA;
+import static dev.logkv.cli.serve.ServeOptions.TLS_CERT;
+import static dev.logkv.cli.serve.ServeOptions.TLS_KEY;
+import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET;
+import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET_MODE;
+
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
@@ -30,6 +45,8 @@ record ServerSettings(
         String protection,
         MemoryPlan memory) {
 
+    private static final int CLIENTS_DEFAULT = 16_384;
+
     /**
      * File descriptors that clients must leave to the JVM, the store, HTTP connections and
      * connections that are being refused. Without them, the store's writes would fail.
@@ -57,72 +74,56 @@ record ServerSettings(
             Streams streams,
             Consumer<String> warnings)
             throws IOException {
-        List<InetAddress> binds = given.bind == null ? List.of() : BindAddresses.parse(given.bind);
+        List<InetAddress> binds =
+                given.has(BIND) ? BindAddresses.parse(given.get(BIND)) : List.of();
         InetAddress bind = binds.isEmpty() ? null : binds.getFirst();
         String password =
-                given.passwordFile == null
-                        ? given.password
-                        : PasswordSource.ofFile(given.passwordFile, streams);
+                given.has(PASSWORD_FILE)
+                        ? PasswordSource.ofFile(given.get(PASSWORD_FILE), streams)
+                        : given.password();
+        Path aclFile = given.find(ACL_FILE);
         if (bind != null
                 && !bind.isLoopbackAddress()
                 && password == null
-                && given.aclFile == null
-                && given.authorities == null) {
+                && aclFile == null
+                && !given.has(TLS_CA)) {
             throw CommandFailure.usage(
                     "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca"
-                            .formatted(given.bind, PasswordSource.VARIABLE));
+                            .formatted(given.get(BIND), PasswordSource.VARIABLE));
         }
-        int clientsMax = clientsMax(given.clientsMax, descriptorsMax(), warnings);
+        int clientsMax =
+                clientsMax(given.get(MAX_CLIENTS, CLIENTS_DEFAULT), descriptorsMax(), warnings);
         ServerOptions.Builder options =
-                ServerOptions.builder().sync(given.sync).clientsMax(clientsMax);
-        given.compression.given().ifPresent(options::compression);
-        OptionValue.pass("--max-disk", given.diskBytesMax, options::diskBytesMax);
-        OptionValue.pass("--maxmemory-policy", given.evictionPolicy, options::evictionPolicy);
-        OptionValue.pass("--verify-reads", given.verifyReads, options::verifyReads);
-        OptionValue.pass("--scrub-rate", given.scrubBytesPerSecond, options::scrubBytesPerSecond);
+                ServerOptions.builder().clientsMax(clientsMax).shutdownCommand(true);
+        NodeOptions.checkStart(given, isMember);
+        given.passTo(options);
+        given.get(COMPRESSION).given().ifPresent(options::compression);
         if (bind != null) {
-            OptionValue.pass("--bind", binds, addresses -> options.bind(addresses));
+            BIND.blame(() -> options.bind(binds));
         }
-        if (given.port != null) {
-            options.port(NumberOption.checkedPort("--port", given.port, 0));
-        }
-        OptionValue.pass("--io-threads", given.ioThreads, options::ioThreads);
-        OptionValue.pass("--shard-threads", given.shardThreads, options::shardThreads);
         if (password != null) {
             options.password(password);
         }
-        Path aclFile = given.aclFile;
         if (aclFile != null) {
             PemFiles.read(() -> options.aclFile(aclFile), aclFile);
         }
         addTls(given, options);
-        addSockets(given, options);
-        if (given.httpPort != null) {
-            options.httpPort(NumberOption.checkedPort("--http-port", given.httpPort, 0));
-            given.httpHosts.forEach(options::httpHost);
-        } else if (!given.httpHosts.isEmpty()) {
-            throw CommandFailure.usage("--http-host needs --http-port");
+        addUnixSocket(given, options);
+        given.get(HTTP_HOST, List.of()).forEach(options::httpHost);
+        given.repository()
+                .ifPresent(repository -> options.backup(repository, given.backupPolicy()));
+        Long scriptBytes = given.find(SCRIPT_MEMORY);
+        if (scriptBytes != null && (scriptBytes < 1 << 20 || scriptBytes > 2L << 30)) {
+            throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
         }
-        OptionValue.pass(
-                "--notify-keyspace-events", given.notifications, options::notifyKeyspaceEvents);
-        options.localKeyspaceEvents(given.hasLocalEvents);
-        options.shutdownCommand(true);
-        given.backup
-                .repository()
-                .ifPresent(repository -> options.backup(repository, given.backup.policy()));
-        addScripts(given.scripts, options);
-        NodeOptions.add(given.node, bind, isMember, password, streams, options);
-        if (given.backup.restores && given.node.foundsOrJoins() && !given.node.founds) {
-            throw CommandFailure.usage(
-                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-init, on the first node");
-        }
+        NodeOptions.add(given, bind, isMember, password, streams, options);
         String protection =
-                (given.authorities != null ? "mutual TLS" : given.key != null ? "TLS" : "no TLS")
+                (given.has(TLS_CA) ? "mutual TLS" : given.has(TLS_KEY) ? "TLS" : "no TLS")
                         + (password != null ? ", password" : aclFile == null ? ", no password" : "")
                         + (aclFile != null ? ", ACL file" : "")
-                        + (given.scripts.enabled ? ", scripts" : "");
+                        + (given.has(SCRIPTS) ? ", scripts" : "");
         MemoryPlan memory = planMemory(given, isMember, replicas);
-        if (given.scripts.enabled) {
+        if (given.has(SCRIPTS)) {
             options.scriptBytesMax(memory.script());
         }
         memory.warning().ifPresent(warnings);
@@ -135,61 +136,37 @@ record ServerSettings(
     }
 
     private static MemoryPlan planMemory(ServeArguments given, boolean isMember, int replicas) {
-        int shards =
-                Math.max(
-                        1,
-                        isMember
-                                ? replicas
-                                : Objects.requireNonNullElse(given.node.shards, replicas));
+        int shards = Math.max(1, isMember ? replicas : given.get(SHARDS, replicas));
         var plan =
                 new MemoryPlan(
                         ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
                                 .getTotalMemorySize(),
                         Runtime.getRuntime().maxMemory(),
                         ServerOptions.defaults().storeOptions().build().memoryBudget(),
-                        isMember || given.node.foundsOrJoins() ? shards : 0,
-                        given.backup
-                                .repository()
-                                .filter(it -> it.location().contains("://"))
-                                .isPresent(),
-                        Objects.requireNonNullElse(given.scripts.bytesMax, 0L));
-        return given.scripts.enabled && given.scripts.bytesMax == null
-                ? plan.withDefaultScript()
-                : plan;
+                        isMember || given.foundsOrJoins() ? shards : 0,
+                        given.repository().filter(it -> it.location().contains("://")).isPresent(),
+                        given.get(SCRIPT_MEMORY, 0L));
+        return given.has(SCRIPTS) && !given.has(SCRIPT_MEMORY) ? plan.withDefaultScript() : plan;
     }
 
-    private static void addScripts(ScriptArguments given, ServerOptions.Builder options) {
-        if (!given.enabled && (given.timeMax != null || given.bytesMax != null)) {
-            throw CommandFailure.usage("--script-time and --script-memory need --scripts");
-        }
-        options.scripts(given.enabled);
-        OptionValue.pass("--script-time", given.timeMax, options::scriptTimeMax);
-        if (given.bytesMax != null && (given.bytesMax < 1 << 20 || given.bytesMax > 2L << 30)) {
-            throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
-        }
-    }
-
-    private static void addSockets(ServeArguments given, ServerOptions.Builder options) {
-        OptionValue.pass("--tcp-keepalive", given.keepAliveSeconds, options::tcpKeepAliveSeconds);
-        if (given.unixSocket != null) {
-            String mode = Objects.requireNonNullElse(given.unixSocketMode, "600");
+    private static void addUnixSocket(ServeArguments given, ServerOptions.Builder options) {
+        if (given.has(UNIX_SOCKET)) {
+            String mode = given.get(UNIX_SOCKET_MODE, "600");
             if (!mode.matches("0?[0-7]{3}")) {
                 throw CommandFailure.usage(
                         "--unix-socket-mode is '"
                                 + mode
                                 + "'; must be three octal digits, such as 660");
             }
-            options.unixSocket(given.unixSocket, Integer.parseInt(mode, 8));
-        } else if (given.unixSocketMode != null) {
-            throw CommandFailure.usage("--unix-socket-mode needs --unix-socket");
+            options.unixSocket(given.get(UNIX_SOCKET), Integer.parseInt(mode, 8));
         }
     }
 
     private static void addTls(ServeArguments given, ServerOptions.Builder options)
             throws IOException {
-        Path certificates = given.certificates;
-        Path key = given.key;
-        Path authorities = given.authorities;
+        Path certificates = given.find(TLS_CERT);
+        Path key = given.find(TLS_KEY);
+        Path authorities = given.find(TLS_CA);
         if (certificates != null && key != null) {
             PemFiles.read(
                     () ->

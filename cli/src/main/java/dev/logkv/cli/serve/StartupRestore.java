@@ -24,7 +24,7 @@ final class StartupRestore implements ProgressListener {
 
     private StartupRestore() {}
 
-    static void run(Backup given, Path directory, NodeArguments node) {
+    static void run(Backup given, Path directory, boolean foundsCluster) {
         if (!NodeLayout.shards(directory).isEmpty() || ClusterProvider.isMember(directory)) {
             return;
         }
@@ -42,7 +42,7 @@ final class StartupRestore implements ProgressListener {
         if (!hasStore
                 && ClusterRestore.shardsOf(repository, null).stream()
                         .anyMatch(shard -> !repository.shard(shard).isEmpty())) {
-            if (!node.founds) {
+            if (!foundsCluster) {
                 throw CommandFailure.usage(
                         repository.location()
                                 + " has the backups of a cluster; add --cluster-init");

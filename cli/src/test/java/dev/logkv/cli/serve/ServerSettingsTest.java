@@ -167,6 +167,11 @@ class ServerSettingsTest {
         fails(() -> settings("--port", "65536"), ExitCodes.USAGE, "--port is 65536");
         fails(() -> settings("--http-port", "-1"), ExitCodes.USAGE, "--http-port is -1");
         fails(() -> settings("--http-host", "db1"), ExitCodes.USAGE, "needs --http-port");
+        fails(
+                () -> settings("--script-time", "1s", "--scripts=false"),
+                ExitCodes.USAGE,
+                "--script-time and --script-memory need --scripts");
+        fails(() -> settings("--backup-single-writer"), ExitCodes.USAGE, "* options need --backup");
         fails(() -> settings("--max-clients", "0"), ExitCodes.USAGE, "--max-clients is 0");
         fails(() -> settings("--io-threads", "0"), ExitCodes.USAGE, "--io-threads is 0");
         fails(() -> settings("--shard-threads", "129"), ExitCodes.USAGE, "--shard-threads is 129");
@@ -262,12 +267,10 @@ class ServerSettingsTest {
 
     private static ServerSettings settings(boolean isMember, String... arguments)
             throws IOException {
+        var command = new CommandLine(ServeCommand.class);
+        command.parseArgs(arguments);
         return ServerSettings.of(
-                CommandLine.populateCommand(new ServeArguments(), arguments),
-                isMember,
-                0,
-                STREAMS,
-                _ -> {});
+                new ServeArguments(command.getCommandSpec(), null), isMember, 0, STREAMS, _ -> {});
     }
 
     private Path file(byte[] content) throws IOException {

@@ -1,7 +1,5 @@
 package dev.logkv.cluster.node;
 
-import dev.logkv.Resources;
-import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
@@ -13,14 +11,12 @@ import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
 import dev.logkv.cluster.raft.RaftHost;
-import dev.logkv.cluster.replica.Clones;
 import dev.logkv.cluster.replica.DiskShare;
 import dev.logkv.cluster.replica.LocalShard;
 import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.SnapshotSource;
-import dev.logkv.cluster.replica.TermCheck;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
@@ -29,26 +25,19 @@ import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +49,6 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private static final long TICK_MILLIS = 100;
     private static final long CHORES_MILLIS = 500;
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     /** An older topology, as after a pause or from a blocked tick, must not look healthy. */
     private static final long TOPOLOGY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
@@ -78,7 +66,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private final DiskProbe disk;
     private final NodeSettings.Policy policy;
     private final Problems problems;
-    private final Map<Integer, LocalShard> shards = new ConcurrentHashMap<>();
+    private final LocalShards shards;
+    private final Reporter reporter;
     private final ScheduledExecutorService ticks =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("logkv-cluster").daemon().factory());
@@ -89,8 +78,6 @@ final class ClusterNode implements Cluster, ReplicaListener {
                     2, Thread.ofPlatform().name("logkv-cluster-admin-", 0).daemon().factory());
 
     private final Runnable tick = Shortage.guard(this::tick, this::tickFailed);
-    private final long run = new SecureRandom().nextLong();
-    private final AtomicLong serial = new AtomicLong();
     private final AtomicBoolean isChangePending = new AtomicBoolean();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
 
@@ -119,32 +106,14 @@ final class ClusterNode implements Cluster, ReplicaListener {
         }
         view = new ClusterView(identity.id(), known, clock);
         var peers = new Peers(network, identity);
-        Resources stores = Resources.own(settings.memoryBytes());
-        resources =
-                new ShardResources(
-                        raft,
-                        peers,
-                        files ->
-                                settings.storeOptions()
-                                        .apply(files.store())
-                                        .resources(stores)
-                                        .diskBytesMax(
-                                                DiskShare.storeBytesMax(
-                                                        settings,
-                                                        view.placement()
-                                                                .extent(files.shard().index()))),
-                        settings.memoryBytes(),
-                        new Semaphore(1),
-                        settings.policy().electionTimeout(),
-                        directory.node(),
-                        new Clones(directory.node()),
-                        this::hasAncestor,
-                        new TermCheck(peers));
+        shards = new LocalShards(settings, directory, view, raft, peers, clock, this);
+        resources = shards.resources();
         policy = settings.policy();
 
         problems = new Problems(clock);
         disk = new DiskProbe(directory, view, clock);
-        gossip = new Gossip(view, peers, raft, clock, this::report, this::adopt, this::changed);
+        reporter = new Reporter(view, shards, disk, clock, policy.zone());
+        gossip = new Gossip(view, peers, raft, clock, reporter::next, this::adopt, this::changed);
         growth = new Growth(view, peers, directory, resources.clones(), this::replica);
         broadcast = new Broadcast(view, peers, clock);
         administration = new Administration(view, peers, clock, this::replica, this::adopt);
@@ -153,7 +122,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         directory.node().resolve("outgoing"), this::replica, peers, view, clock);
         snapshots.start();
         view.reports().retain(view.placement());
-        view.reports().add(report());
+        view.reports().add(reporter.next());
         view.reports().setAnswers(view.id(), true);
         topology = TopologyView.of(view, this::replica);
         topologyNanos = clock.nanos();
@@ -163,9 +132,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
     public void start(Observer server) {
         observer = server;
         resources.raft().onThreadDeath(cause -> fail("a thread of Raft has died", cause));
-        chores.prestartAllCoreThreads(); // or a request would be queued, and yet fail, if none
-        // can start
-        CompletableFuture.runAsync(this::startStoredShards, ticks).join();
+        // Otherwise a request would be queued, and yet fail, if no thread can start.
+        chores.prestartAllCoreThreads();
+        CompletableFuture.runAsync(shards::startStored, ticks).join();
         gossip.start();
         broadcast.start(server::received);
         administration.start(growth::sizes);
@@ -233,7 +202,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     public CompletableFuture<List<Digest>> digests() {
         return CompletableFuture.supplyAsync(
                 () ->
-                        replicas()
+                        shards.replicas()
                                 .map(replica -> replica.replicaStore().digest())
                                 .sorted(Comparator.comparingInt(Digest::shard))
                                 .toList(),
@@ -247,7 +216,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         long start = clock.nanos();
         while (!hasEnded.get()
                 && clock.nanos() - start < HANDOVER_TIMEOUT.toNanos()
-                && replicas().anyMatch(this::awaitsSuccessor)) {
+                && shards.replicas().anyMatch(this::awaitsSuccessor)) {
             RetryException.pause();
         }
         refreshAfter(CompletableFuture.completedFuture(true)).join();
@@ -258,19 +227,12 @@ final class ClusterNode implements Cluster, ReplicaListener {
         hasEnded.set(true);
         chores.shutdownNow();
         ticks.close();
-        shards.values().forEach(LocalShard::beginClose);
+        shards.all().forEach(LocalShard::beginClose);
         network.close();
         try (directory;
                 disk;
                 RaftHost _ = resources.raft()) {
-            for (LocalShard shard : shards.values()) {
-                if (!shard.awaitClose(CLOSE_TIMEOUT)) {
-                    throw new IllegalStateException(
-                            "a replica has not stopped in "
-                                    + CLOSE_TIMEOUT.toSeconds()
-                                    + " seconds");
-                }
-            }
+            shards.awaitClose();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException _) {
@@ -343,8 +305,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     /** Returns this node's replica of a shard if it is running, or null. */
     @Nullable ShardReplica replica(int index) {
-        LocalShard shard = shards.get(index);
-        return shard == null ? null : shard.replica();
+        return shards.replica(index);
     }
 
     ClusterView view() {
@@ -366,8 +327,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
             observer().removed();
         }
 
-        shards.values().forEach(LocalShard::watch);
-        Report report = report();
+        shards.all().forEach(LocalShard::watch);
+        Report report = reporter.next();
         Reports reports = view.reports();
         reports.retain(current);
         reports.add(report);
@@ -380,7 +341,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
             gossip.exchange(report, hasChanged);
         }
         publishTopology(hasChanged);
-        startShards(current); // only now, so that the server's topology has them
+        shards.startAssigned(
+                current, hasEnded::get); // only now, so that the server's topology has them
         if (recording.isDone() && administration.knowsUnrecordedSplit()) {
             recording =
                     CompletableFuture.runAsync(
@@ -435,7 +397,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
             if (view.fsyncs().millis() >= Topology.Member.SLOW_FSYNC_MILLIS) {
                 problems.warn("this node's disk is slow, so it leads only if no other node can");
             }
-            replicas().forEach(gossip::reconnectSilent);
+            shards.replicas().forEach(gossip::reconnectSilent);
             snapshots.closeIdle();
             administration.maintain(policy.repairAfter());
         } catch (IOException | RuntimeException e) {
@@ -443,100 +405,6 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 problems.warn(Problems.rootMessage(e));
             }
         }
-    }
-
-    private Report report() {
-        long millis = clock.millis();
-        return new Report(
-                view.id(),
-                run,
-                serial.incrementAndGet(),
-                Encoder.FORMAT,
-                view.placement().version(),
-                millis,
-                shards.values().stream()
-                        .mapToLong(LocalShard::headroomBytes)
-                        .reduce(disk.usableBytes(), Math::min),
-                view.mayLead(),
-                shards.values().stream().map(shard -> shard.report(millis)).toList(),
-                details());
-    }
-
-    private Report.Details details() {
-        List<ShardReplica> running = replicas().toList();
-        return new Report.Details(
-                policy.zone(),
-                view.isStopping(),
-                view.fsyncs().millis(),
-                view.placement().members().stream()
-                        .map(Placement.Member::id)
-                        .filter(id -> !id.equals(view.id()) && !view.reports().isReachable(id))
-                        .toList(),
-                running.stream()
-                        .filter(replica -> replica.group().leader() == null)
-                        .map(ShardReplica::shard)
-                        .toList(),
-                running.stream()
-                        .collect(
-                                Collectors.toMap(
-                                        ShardReplica::shard,
-                                        replica -> replica.group().startIndex())),
-                running.stream()
-                        .flatMap(
-                                replica ->
-                                        Stream.ofNullable(
-                                                replica.splitting().report(view.placement())))
-                        .toList());
-    }
-
-    private void startStoredShards() {
-        Placement placement = view.placement();
-        for (int index = 0; index < placement.replicas().size(); index++) {
-            if (placement.member(view.id()) != null
-                    && Files.exists(directory.shard(placement.shard(index)).root())) {
-                startShard(index);
-            }
-        }
-    }
-
-    /** A node with a clone may be one of the shard's voters, even if it is not assigned. */
-    private void startShards(Placement placement) {
-        for (int index = 0; index < placement.replicas().size() && !hasEnded.get(); index++) {
-            LocalShard former = shards.get(index);
-            if (former != null && !former.hasEnded()) {
-                continue;
-            }
-            if (placement.replicas().get(index).contains(view.id())
-                    || resources.clones().has(Clones.Name.of(placement, index))
-                    || (former != null && former.isSuperseded())) {
-                startShard(index);
-            } else {
-                shards.remove(index);
-            }
-        }
-    }
-
-    private boolean hasAncestor(int shard) {
-        int slot = view.placement().slots(shard).first();
-        return IntStream.range(0, shard)
-                .mapToObj(shards::get)
-                .anyMatch(each -> each != null && each.mayHave(slot));
-    }
-
-    private void startShard(int index) {
-        var shard =
-                new LocalShard(
-                        directory.shard(view.placement().shard(index)),
-                        resources,
-                        view,
-                        clock,
-                        this);
-        shard.start();
-        shards.put(index, shard);
-    }
-
-    private Stream<ShardReplica> replicas() {
-        return shards.values().stream().flatMap(shard -> Stream.ofNullable(shard.replica()));
     }
 
     /** Returns whether a replica leads or is handing over, and another voter could take over. */

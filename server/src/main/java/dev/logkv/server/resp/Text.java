@@ -1,7 +1,7 @@
 package dev.logkv.server.resp;
 
-import java.util.Locale;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /** Converts between protocol bytes and strings with one character per byte, which loses nothing. */
 public final class Text {

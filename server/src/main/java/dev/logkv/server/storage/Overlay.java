@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The store as the commands of a round see it: the committed data under the round's pending writes.
  * Writes happen inside savepoints, which nest. Not thread-safe.
  *
- * <p>Its {@link Budget} limits each command. A savepoint that writes too much can {@linkplain #spill
- * spill}: a {@link Spiller} then moves its writes to the store.
+ * <p>Its {@link Budget} limits each command. A savepoint that writes too much can {@linkplain
+ * #spill spill}: a {@link Spiller} then moves its writes to the store.
  */
 public final class Overlay {
 
@@ -268,8 +268,7 @@ public final class Overlay {
 
     /** Returns whether the outermost savepoint has used half of its limit for writes. */
     public boolean isHalfFull() {
-        return bytes - savepoints.getFirst().bytes()
-                > budget.loopWriteBytesMax() / 2;
+        return bytes - savepoints.getFirst().bytes() > budget.loopWriteBytesMax() / 2;
     }
 
     /** Records that a command that can add data has written; see {@link Effects#grows}. */
@@ -403,5 +402,4 @@ public final class Overlay {
     void countAccess() {
         accesses++;
     }
-
 }

@@ -84,7 +84,9 @@ public final class Scan implements AutoCloseable {
 
     /** Returns the current value. A stored value is read only by this call. */
     public byte[] value() {
-        return value != null ? value : overlay.budget().copy(Objects.requireNonNull(cursor).value());
+        return value != null
+                ? value
+                : overlay.budget().copy(Objects.requireNonNull(cursor).value());
     }
 
     /** Like {@link #value}, but the result may lack the bytes beyond a length. */

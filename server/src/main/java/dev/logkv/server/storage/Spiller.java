@@ -35,7 +35,8 @@ final class Spiller {
     }
 
     void spillIfDue() {
-        if (overlay.bytes() - keptBytes >= Math.min(SPILL_BYTES_MAX, overlay.budget().writeBytesMax() / 4)) {
+        if (overlay.bytes() - keptBytes
+                >= Math.min(SPILL_BYTES_MAX, overlay.budget().writeBytesMax() / 4)) {
             spill(keptUndoCount);
         }
     }
@@ -54,7 +55,10 @@ final class Spiller {
 
     private void takeAll(String name, BucketView view) {
         int from = overlay.innermostUndoCount();
-        overlay.shrink(view.takeRanges(undoLog.subList(from, undoLog.size()), deletes -> target.write(name, deletes, overlay.firstNewId())));
+        overlay.shrink(
+                view.takeRanges(
+                        undoLog.subList(from, undoLog.size()),
+                        deletes -> target.write(name, deletes, overlay.firstNewId())));
         takeWrites(name, view, from);
     }
 

@@ -1,7 +1,5 @@
 package dev.logkv.server.control.client;
 
-import dev.logkv.server.control.Deployment;
-import dev.logkv.server.control.Replication;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NEEDS_SESSION;
@@ -22,6 +20,8 @@ import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Replication;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;

@@ -1,2 +1,4 @@
-/** The commands on a client's own connection: its login, settings, transaction and subscriptions. */
+/**
+ * The commands on a client's own connection: its login, settings, transaction and subscriptions.
+ */
 package dev.logkv.server.control.client;

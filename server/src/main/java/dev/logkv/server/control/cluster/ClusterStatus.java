@@ -1,8 +1,8 @@
 package dev.logkv.server.control.cluster;
 
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.health.Diagnosis;
 import dev.logkv.server.health.Warning;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;

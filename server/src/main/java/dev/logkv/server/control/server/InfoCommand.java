@@ -1,11 +1,5 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.Deployment;
-import dev.logkv.server.control.Report;
-import dev.logkv.server.control.client.ConnectionCommands;
-import dev.logkv.server.control.CompactionCommands;
-import dev.logkv.server.control.Replication;
-import dev.logkv.server.control.CompactionStatus;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.REPORTS_STATISTICS;
 
@@ -20,6 +14,12 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.control.CompactionCommands;
+import dev.logkv.server.control.CompactionStatus;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Replication;
+import dev.logkv.server.control.Report;
+import dev.logkv.server.control.client.ConnectionCommands;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.measure.Histogram;
 import dev.logkv.server.measure.Samples;

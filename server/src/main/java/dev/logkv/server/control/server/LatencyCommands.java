@@ -168,9 +168,7 @@ public final class LatencyCommands {
     /** Returns the events that the arguments name, and that have samples. */
     private List<Event> namedEvents(Call call) {
         Set<String> names = names(call);
-        return spikes.events().stream()
-                .filter(event -> names.contains(Text.label(event)))
-                .toList();
+        return spikes.events().stream().filter(event -> names.contains(Text.label(event))).toList();
     }
 
     private static Set<String> names(Call call) {

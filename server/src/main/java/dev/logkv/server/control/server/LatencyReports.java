@@ -1,9 +1,9 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.LatencySpikes.Event;
 import dev.logkv.server.measure.LatencySpikes.Sample;
+import dev.logkv.server.resp.Text;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Collectors;

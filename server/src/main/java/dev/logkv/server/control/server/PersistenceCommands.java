@@ -1,8 +1,5 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.client.ClientCommands;
-import dev.logkv.server.control.Deployment;
-import dev.logkv.server.control.Report;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.server.command.Call;
@@ -12,6 +9,9 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Report;
+import dev.logkv.server.control.client.ClientCommands;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;

@@ -1,7 +1,7 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.Report;
 import com.sun.management.OperatingSystemMXBean;
+import dev.logkv.server.control.Report;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

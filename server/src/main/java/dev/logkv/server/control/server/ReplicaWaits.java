@@ -1,8 +1,8 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.Deployment;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.control.Deployment;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.resp.ReplyBuffer;

@@ -1,9 +1,5 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.client.ClientCommands;
-import dev.logkv.server.control.Deployment;
-import dev.logkv.server.control.client.ConnectionCommands;
-import dev.logkv.server.control.Replication;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NAMES_LEADER;
@@ -19,6 +15,10 @@ import dev.logkv.server.command.NamedDatabases;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Replication;
+import dev.logkv.server.control.client.ClientCommands;
+import dev.logkv.server.control.client.ConnectionCommands;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.SlowLog;

@@ -1,9 +1,9 @@
 package dev.logkv.server.control.server;
 
-import dev.logkv.server.control.Deployment;
 import dev.logkv.Durability;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
+import dev.logkv.server.control.Deployment;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.DiskBound;

@@ -1,7 +1,7 @@
 package dev.logkv.server.control.table;
 
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

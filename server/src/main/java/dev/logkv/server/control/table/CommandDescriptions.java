@@ -1,11 +1,11 @@
 package dev.logkv.server.control.table;
 
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

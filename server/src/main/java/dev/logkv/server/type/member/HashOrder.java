@@ -18,7 +18,10 @@ abstract sealed class HashOrder implements AutoCloseable {
     /** Opens a cursor, and counts its memory. */
     static HashOrder of(MemberTable table) {
         Item item = table.item();
-        item.keyspace().overlay().budget().reserve(item.isInline() ? item.size() * Long.BYTES : SCAN_BYTES);
+        item.keyspace()
+                .overlay()
+                .budget()
+                .reserve(item.isInline() ? item.size() * Long.BYTES : SCAN_BYTES);
         return item.isInline() ? new Inline(item) : new Stored(new MemberElements(item));
     }
 
