@@ -112,19 +112,17 @@ public final class LogKVServer implements AutoCloseable {
             node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));
             Backend home =
                     store == null
-                            ? new HomeBackend(Objects.requireNonNull(cluster), node.failures())
+                            ? new HomeBackend(Objects.requireNonNull(cluster))
                             : new LocalBackend(
                                     store,
                                     decorator.apply(
                                             new StoreCommitter(
-                                                    store, options.get(Option.DURABILITY))),
-                                    node.failures());
-            var scripts = new ScriptOptions(options);
+                                                    store, options.get(Option.DURABILITY))));
             core =
                     new Core(
                             node,
                             home,
-                            options.get(Option.SCRIPTS) ? scripts::createInterpreter : null);
+                            options.get(Option.SCRIPTS) ? options::createInterpreter : null);
             loop.onShortage(core::repair);
             loop.onShortage(_ -> sockets.passOutput()); // before the listener closes the sockets
             sockets.start();

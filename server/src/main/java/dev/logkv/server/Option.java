@@ -14,6 +14,7 @@ import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
 import dev.logkv.server.node.NotificationClasses;
+import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.InterpreterProvider;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Topology;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +99,7 @@ final class Option<T> {
 
     // Scripts.
     static final Option<Boolean> SCRIPTS = of(false);
-    static final Option<InterpreterProvider> INTERPRETER = of(ScriptOptions::fromClassPath);
+    static final Option<InterpreterProvider> INTERPRETER = of(Option::fromClassPath);
     static final Option<Duration> SCRIPT_TIME_MAX = of(Duration.ofSeconds(5));
 
     /**
@@ -221,6 +223,17 @@ final class Option<T> {
                     }
                 };
         return option;
+    }
+
+    /** Creates an interpreter with the provider on the class path, which loads native code. */
+    private static Interpreter fromClassPath(Interpreter.Limits limits) {
+        return ServiceLoader.load(InterpreterProvider.class)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalStateException(
+                                        "scripts need dev.logkv:logkv-lua and its dependencies on the class path"))
+                .create(limits);
     }
 
     private static String join(List<InetAddress> addresses) {

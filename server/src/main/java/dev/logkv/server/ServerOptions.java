@@ -18,6 +18,7 @@ import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
 import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
+import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.InterpreterProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +37,15 @@ import org.jspecify.annotations.Nullable;
 public final class ServerOptions {
     /** A smaller store could not be sure to make room for the writes of a full round. */
     private static final long DISK_BYTES_MIN = 32 << 20;
+
+    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Three log segments are in use during writes. In a small container, larger ones would displace
+     * the indexes from the page cache.
+     */
+    private static final int SEGMENT_PART_OF_MEMORY = 4;
 
     private final Option.Values values;
     private final PortOptions ports;
@@ -73,7 +83,16 @@ public final class ServerOptions {
      * {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
      */
     public Options.Builder storeOptions() {
-        return StoreOptions.of(values);
+        long memoryBytes = get(Option.MEMORY_BYTES);
+        long segmentBytes = Math.ceilDiv(memoryBytes / SEGMENT_PART_OF_MEMORY, 4 << 20) * (4 << 20);
+        return Options.builder()
+                .segmentBytes(Math.min(segmentBytes, Options.defaults().segmentBytes()))
+                .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
+                .compression(Objects.requireNonNullElse(find(Option.COMPRESSION), Compression.NONE))
+                .verifyReads(get(Option.VERIFY_READS))
+                .diskBytesMax(get(Option.DISK_BYTES_MAX))
+                .scrubBytesPerSecond(get(Option.SCRUB_BYTES_PER_SECOND))
+                .stallTimeout(STALL_TIMEOUT);
     }
 
     /** Returns the same with a store's own compression, unless one was set. */
@@ -92,6 +111,16 @@ public final class ServerOptions {
 
     DiskBound newDiskBound() {
         return new DiskBound(get(Option.DISK_BYTES_MAX), get(Option.EVICTION_POLICY));
+    }
+
+    /** Creates one of several interpreters that share the memory limit equally. */
+    Interpreter createInterpreter(int shares) {
+        var share =
+                new Interpreter.Limits(
+                        get(Option.SCRIPT_TIME_MAX),
+                        get(Option.SCRIPT_BYTES_MAX) / shares,
+                        limits.commandBytesMax());
+        return get(Option.INTERPRETER).create(share);
     }
 
     ServerOptions listeningOn(InetAddress bind, int port) {

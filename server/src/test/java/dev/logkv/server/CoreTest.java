@@ -59,8 +59,7 @@ class CoreTest {
                     ServerOptions.defaults().newDiskBound(),
                     InstantSource.system(),
                     UserSource.OPEN);
-    private final Core core =
-            new Core(node, new LocalBackend(store, committer, node.failures()), null);
+    private final Core core = new Core(node, new LocalBackend(store, committer), null);
     private final Latencies latencies = node.statistics().measureLatencies();
 
     @BeforeEach

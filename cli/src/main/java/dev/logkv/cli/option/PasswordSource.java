@@ -100,11 +100,6 @@ public final class PasswordSource {
         }
     }
 
-    /** Returns the password in the value of {@link #VARIABLE}, or null if that is not set. */
-    public static @Nullable String ofVariable(@Nullable String value) {
-        return ofText(VARIABLE, value);
-    }
-
     /** Hides the user and the password of a URL in text that repeats an argument. */
     public static String hiddenInUrl(String text) {
         return text.replaceFirst("(?s)://.*@", "://...@");

@@ -1,17 +1,17 @@
 package dev.logkv.cli.serve;
 
-import static dev.logkv.cli.serve.ServeOptions.ADVERTISE;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_INIT;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_PEERS;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_RECOVER;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_CA;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_CERT;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_TLS_KEY;
-import static dev.logkv.cli.serve.ServeOptions.JOIN;
-import static dev.logkv.cli.serve.ServeOptions.JOIN_PASSWORD_FILE;
-import static dev.logkv.cli.serve.ServeOptions.JOIN_USER;
-import static dev.logkv.cli.serve.ServeOptions.RESTORE_IF_EMPTY;
-import static dev.logkv.cli.serve.ServeOptions.SHARDS;
+import static dev.logkv.cli.serve.ServeOption.ADVERTISE;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_PEERS;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_RECOVER;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_TLS_CA;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_TLS_CERT;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_TLS_KEY;
+import static dev.logkv.cli.serve.ServeOption.JOIN;
+import static dev.logkv.cli.serve.ServeOption.JOIN_PASSWORD_FILE;
+import static dev.logkv.cli.serve.ServeOption.JOIN_USER;
+import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
+import static dev.logkv.cli.serve.ServeOption.SHARDS;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
@@ -51,22 +51,23 @@ final class NodeOptions {
         }
         if (given.has(CLUSTER_PEERS)) {
             options.clusterPeers(
-                    List.of(given.get(CLUSTER_PEERS).strip().split("\\s*,\\s*|\\s+")),
-                    given.get(SHARDS, 1));
+                    List.of(given.get(CLUSTER_PEERS, String.class).strip().split("\\s*,\\s*|\\s+")),
+                    given.orElse(SHARDS, 1));
         }
         if (given.has(CLUSTER_INIT)) {
-            options.clusterInit(given.get(SHARDS, 0));
+            options.clusterInit(given.orElse(SHARDS, 0));
         }
         if (given.has(JOIN)) {
-            Endpoint member = Endpoint.parse(given.get(JOIN));
+            Endpoint member = Endpoint.parse(given.get(JOIN, String.class));
             options.join(member.host(), member.port());
         }
         // The file may be gone once it has served its purpose.
         if (!isMember && (given.has(JOIN_USER) || given.has(JOIN_PASSWORD_FILE))) {
             options.joinAs(
-                    given.get(JOIN_USER, "default"),
+                    given.orElse(JOIN_USER, "default"),
                     given.has(JOIN_PASSWORD_FILE)
-                            ? PasswordSource.ofFile(given.get(JOIN_PASSWORD_FILE), streams)
+                            ? PasswordSource.ofFile(
+                                    given.get(JOIN_PASSWORD_FILE, Path.class), streams)
                             : Objects.requireNonNullElse(password, ""));
         }
         addTls(given, options);
@@ -119,9 +120,9 @@ final class NodeOptions {
 
     private static void addTls(ServeArguments given, ServerOptions.Builder options)
             throws IOException {
-        Path certificates = given.find(CLUSTER_TLS_CERT);
-        Path key = given.find(CLUSTER_TLS_KEY);
-        Path authorities = given.find(CLUSTER_TLS_CA);
+        Path certificates = given.find(CLUSTER_TLS_CERT, Path.class);
+        Path key = given.find(CLUSTER_TLS_KEY, Path.class);
+        Path authorities = given.find(CLUSTER_TLS_CA, Path.class);
         if (certificates != null && key != null && authorities != null) {
             PemFiles.read(
                     () -> options.clusterTls(certificates, key, authorities),

@@ -1,27 +1,30 @@
 package dev.logkv.cli.serve;
 
-import static dev.logkv.cli.serve.ServeOptions.BACKUP;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_ADOPT;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_EVERY;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_INTERVAL;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_KEEP_LOG;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_KEY_FILE;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_RETENTION;
-import static dev.logkv.cli.serve.ServeOptions.BACKUP_SINGLE_WRITER;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_INIT;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_PEERS;
-import static dev.logkv.cli.serve.ServeOptions.JOIN;
+import static dev.logkv.cli.serve.ServeOption.BACKUP;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_ADOPT;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_EVERY;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_INTERVAL;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_KEEP_LOG;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_KEY_FILE;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_RETENTION;
+import static dev.logkv.cli.serve.ServeOption.BACKUP_SINGLE_WRITER;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_PEERS;
+import static dev.logkv.cli.serve.ServeOption.JOIN;
 
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
-import dev.logkv.server.ServerOptions.Builder;
-import java.util.List;
+import dev.logkv.cli.option.BackupKeyArgument;
+import dev.logkv.cli.option.BackupLocation;
+import dev.logkv.cli.option.SingleWriterArgument;
+import dev.logkv.server.ServerOptions;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The values of the {@link ServeOptions} in a parsed command. */
+/** The values of the {@link ServeOption}s in a parsed command. */
 final class ServeArguments {
     private final CommandSpec command;
     private final @Nullable String password;
@@ -33,19 +36,21 @@ final class ServeArguments {
         this.password = password;
     }
 
-    <T> @Nullable T find(ServeOption<T> option) {
-        return option.valueIn(command);
+    <T> @Nullable T find(ServeOption option, Class<T> type) {
+        return type.cast(option.valueIn(command));
     }
 
-    <T> T get(ServeOption<T> option) {
-        return Objects.requireNonNull(find(option));
+    /** Returns an option that is given or shared. */
+    <T> T get(ServeOption option, Class<T> type) {
+        return Objects.requireNonNull(find(option, type));
     }
 
-    <T> T get(ServeOption<T> option, T ifAbsent) {
-        return Objects.requireNonNullElse(find(option), ifAbsent);
+    @SuppressWarnings("unchecked") // the default has the type of the row
+    <T> T orElse(ServeOption option, T ifAbsent) {
+        return (T) Objects.requireNonNullElse(option.valueIn(command), ifAbsent);
     }
 
-    boolean has(ServeOption<?> option) {
+    boolean has(ServeOption option) {
         return option.isGivenIn(command);
     }
 
@@ -59,21 +64,22 @@ final class ServeArguments {
 
     /** Returns whether an option is given that any start of a node may have. */
     boolean describesNode() {
-        return ServeOptions.all().stream().filter(ServeOption::isOfNode).anyMatch(this::has);
+        return Stream.of(ServeOption.values()).filter(ServeOption::isOfNode).anyMatch(this::has);
     }
 
     /** Checks all that the rows declare, and calls their setters. */
-    void passTo(Builder options) {
-        List<ServeOption<?>> all = ServeOptions.all();
-        all.forEach(option -> option.checkNeeded(command, all));
-        all.forEach(option -> option.pass(command, options));
+    void passTo(ServerOptions.Builder options) {
+        Stream.of(ServeOption.values()).forEach(option -> option.checkNeeded(command));
+        Stream.of(ServeOption.values()).forEach(option -> option.pass(command, options));
     }
 
     /** Returns the repository of the backups, if one is given. It is opened only once. */
     Optional<Backup> repository() {
         if (has(BACKUP) && repository == null) {
-            Backup opened =
-                    get(BACKUP_SINGLE_WRITER).applyTo(get(BACKUP_KEY_FILE).open(get(BACKUP)));
+            Backup plain =
+                    get(BACKUP_KEY_FILE, BackupKeyArgument.class)
+                            .open(get(BACKUP, BackupLocation.class));
+            Backup opened = get(BACKUP_SINGLE_WRITER, SingleWriterArgument.class).applyTo(plain);
             repository = has(BACKUP_ADOPT) ? opened.adopting() : opened;
         }
         return Optional.ofNullable(repository);
@@ -82,9 +88,9 @@ final class ServeArguments {
     ContinuousBackup.Policy backupPolicy() {
         ContinuousBackup.Policy usual = ContinuousBackup.Policy.DEFAULT;
         return new ContinuousBackup.Policy(
-                get(BACKUP_RETENTION, usual.retention()),
-                get(BACKUP_EVERY, usual.every()),
-                get(BACKUP_KEEP_LOG, usual.logBytesMax()),
-                get(BACKUP_INTERVAL, usual.interval()));
+                orElse(BACKUP_RETENTION, usual.retention()),
+                orElse(BACKUP_EVERY, usual.every()),
+                orElse(BACKUP_KEEP_LOG, usual.logBytesMax()),
+                orElse(BACKUP_INTERVAL, usual.interval()));
     }
 }

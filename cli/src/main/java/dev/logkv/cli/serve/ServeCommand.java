@@ -10,6 +10,7 @@ import dev.logkv.cli.option.StoreArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -72,11 +73,11 @@ public final class ServeCommand implements Callable<Integer> {
 
     private final StoreArguments store = new StoreArguments();
 
-    /** Adds the {@link ServeOptions}, and then those of the store. */
+    /** Adds the {@link ServeOption}s, and then those of the store. */
     static final class Rows implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
-            ServeOptions.all().forEach(option -> option.addTo(command));
+            List.of(ServeOption.values()).forEach(option -> option.addTo(command));
             var serve = (ServeCommand) command.userObject();
             command.addMixin("store", CommandSpec.forAnnotatedObject(serve.store));
             return new OptionalDirectory().transform(command);

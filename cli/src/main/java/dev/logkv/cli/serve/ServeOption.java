@@ -1,130 +1,296 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.server.ServerOptions.Builder;
+import dev.logkv.cli.option.BackupKeyArgument;
+import dev.logkv.cli.option.BackupLocation;
+import dev.logkv.cli.option.CompressionArgument;
+import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.option.SingleWriterArgument;
+import dev.logkv.cli.option.SizeConverter;
+import dev.logkv.server.ServerOptions;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A row of {@link ServeOptions}. It has no value: each parsed command keeps its own. */
-final class ServeOption<T> {
-    private final String flag;
-    private final Consumer<OptionSpec.Builder> syntax;
-    private final @Nullable Supplier<T> mixin;
-    private boolean isNegatable;
-    private boolean isOfNode;
-    private int min = Integer.MIN_VALUE;
-    private int max = Integer.MAX_VALUE;
-    private @Nullable ServeOption<?> needed;
-    private @Nullable String dependents;
-    private @Nullable Supplier<BiConsumer<Builder, T>> setter;
+/**
+ * The options of {@code serve}, in the order of the help. The row {@code MAX_DISK} gives the flag
+ * {@code --max-disk}, the variable {@code LOGKV_MAX_DISK}, the line {@code max-disk} of the
+ * configuration file, and the entries in the help and in {@code --check}. {@link ServerSettings}
+ * passes on those that set nothing by themselves. Each parsed command keeps its own values.
+ */
+enum ServeOption {
+    PORT(
+            integer("PORT").between(0, 65_535).sets(() -> ServerOptions.Builder::port),
+            "Port for Redis clients; 0 chooses a free one. Default: 6379, or the port that a node of a cluster has."),
+    BIND(
+            text("ADDRESS"),
+            "Addresses to listen on, separated by commas; 0.0.0.0 for all of IPv4, or :: for all. Any but a loopback address needs a password for every user, or --tls-ca. Default: 127.0.0.1, or the advertised host of a node."),
+    UNIX_SOCKET(file(), "Also serve Redis clients on this Unix socket, without TLS."),
+    UNIX_SOCKET_MODE(
+            text("MODE").needs(UNIX_SOCKET),
+            "Permissions of the Unix socket, in octal. Default: 600."),
+    TCP_KEEPALIVE(
+            integer("SECONDS").sets(() -> ServerOptions.Builder::tcpKeepAliveSeconds),
+            "Probe a silent client after this time, and close a dead one after twice as long; 0 for never. Default: 300."),
+    SYNC(
+            toggle().sets(() -> ServerOptions.Builder::sync),
+            "Fsync writes before acknowledging them. Without this, an acknowledged write survives a process crash immediately, but a power loss only after about a second. A cluster always fsyncs."),
+    COMPRESSION(shared(CompressionArgument::new)),
+    VERIFY_READS(
+            toggle().with(option -> option.negatable(true))
+                    .sets(() -> ServerOptions.Builder::verifyReads),
+            "Verify checksums on every read. Otherwise each part of a file is verified only on its first read. Default: yes."),
+    SCRUB_RATE(
+            size().sets(() -> ServerOptions.Builder::scrubBytesPerSecond),
+            "Bytes per second that the background scrub verifies in each store; 0 turns it off. Default: 1 MiB."),
+    MAX_DISK(
+            size().sets(() -> ServerOptions.Builder::diskBytesMax),
+            "Keep the directory within this size, of which data takes about half. At least 32 MiB, or 256 MiB per shard. Default: no bound."),
+    MAXMEMORY_POLICY(
+            text("NAME").sets(() -> ServerOptions.Builder::evictionPolicy),
+            "The keys to evict at --max-disk: allkeys-lru, volatile-lru, allkeys-random, volatile-random or volatile-ttl. Default: noeviction, which refuses writes."),
+    PASSWORD_FILE(
+            file(),
+            "Require the password in this file, which has one line of UTF-8. Default: the variable LOGKV_PASSWORD, 'password' in the configuration file, or none."),
+    ACL_FILE(
+            file(),
+            "Take users and their permissions from this file, in Redis's ACL syntax with hashed passwords. ACL LOAD reads it again."),
+    TLS_CERT(
+            file(),
+            "Require TLS on all ports, with the certificate in this PEM file, followed by its intermediate issuers. Changed files are reloaded."),
+    TLS_KEY(file(), "PEM file with the certificate's private key, unencrypted."),
+    TLS_CA(
+            file(),
+            "Require client certificates (mutual TLS) that an authority in this PEM file has issued."),
+    HTTP_PORT(
+            integer("PORT").between(0, 65_535).sets(() -> ServerOptions.Builder::httpPort),
+            "Serve a status page, /metrics for Prometheus and /health on this port, with the same address, users and TLS. Default: no HTTP."),
+    HTTP_HOST(
+            repeated("NAME").needs(HTTP_PORT),
+            "Accept HTTP requests for this host name, besides IP addresses and localhost. May be repeated."),
+    MAX_CLIENTS(
+            integer("N"),
+            "Maximum number of connections. Default: 16384, or what the limit on open files allows."),
+    IO_THREADS(
+            integer("N").sets(() -> ServerOptions.Builder::ioThreads),
+            "Threads for sockets and TLS, including the one that runs commands, as in Redis. Default: 1 up to four cores, otherwise half the cores, at most 8."),
+    SHARD_THREADS(
+            integer("N").sets(() -> ServerOptions.Builder::shardThreads),
+            "Threads that run the commands of a node's shards in parallel; 0 for none. Default: the number of cores, at most 8, and 0 with one core."),
+    NOTIFY_KEYSPACE_EVENTS(
+            text("CLASSES").sets(() -> ServerOptions.Builder::notifyKeyspaceEvents),
+            "Publish keyspace events of these classes, as in Redis; Spring Session needs Egx. Default: none."),
+    LOCAL_KEYSPACE_EVENTS(
+            toggle().sets(() -> ServerOptions.Builder::localKeyspaceEvents),
+            "In a cluster, send each keyspace event only to the subscribers on its key's master, as Redis Cluster does. Default: to those on all nodes."),
+    BACKUP(
+            value("REPOSITORY", BackupLocation.class)
+                    .neededBy("--restore-if-empty and the --backup-* options"),
+            "Back up continuously to s3://BUCKET/PREFIX or a directory. Give all nodes of a cluster the same."),
+    BACKUP_KEY_FILE(shared(BackupKeyArgument::new).needs(BACKUP)),
+    BACKUP_RETENTION(
+            time("TIME").needs(BACKUP),
+            "How long each point in time stays restorable. Default: 7d."),
+    BACKUP_EVERY(
+            time("TIME").needs(BACKUP), "Interval between backups of the tables. Default: 1h."),
+    BACKUP_INTERVAL(
+            time("TIME").needs(BACKUP),
+            "Interval between copies of the log, up to 1m. A longer one costs fewer requests. Default: 1s."),
+    BACKUP_SINGLE_WRITER(shared(SingleWriterArgument::new).needs(BACKUP)),
+    BACKUP_KEEP_LOG(
+            size().needs(BACKUP),
+            "Disk space per store for log that awaits its backup during an outage. Default: 1 GiB."),
+    RESTORE_IF_EMPTY(
+            toggle().needs(BACKUP),
+            "If DIR has no store, first restore the newest backup of --backup, if there is one."),
+    BACKUP_ADOPT(
+            toggle().needs(BACKUP),
+            "Take the repository over although it has newer backups of another copy or cluster. Give it for one start only."),
+    SCRIPTS(
+            toggle().sets(() -> ServerOptions.Builder::scripts),
+            "Run Lua scripts (EVAL), which job queues and locks need. This loads native code; allow scripts only to trusted clients."),
+    SCRIPT_TIME(
+            time("DURATION").needs(SCRIPTS).sets(() -> ServerOptions.Builder::scriptTimeMax),
+            "Abort and undo a script that runs for longer. Default: 5s."),
+    SCRIPT_MEMORY(
+            size().needs(SCRIPTS),
+            "Abort and undo a script that needs more memory. Default: 128 MiB, or what fits in a small container."),
+    CLUSTER_PEERS(
+            text("HOST:PORT,..."),
+            "Client ports of the cluster's first nodes, the same on every node and at every start. With an empty DIR, join their cluster, or found it once all answer."),
+    CLUSTER_INIT(
+            toggle(),
+            "Found a cluster, with the store in DIR if there is one. Give it only once: a restart needs no cluster option."),
+    SHARDS(
+            integer("N").between(1, 256),
+            "Number of shards of a new cluster, 1 to 256; they can be split later. Default: as many as DIR has, or 1."),
+    JOIN(
+            text("HOST:PORT"),
+            "Join the cluster of the node with this client port, using this node's password and TLS. Ignored once DIR belongs to a member."),
+    JOIN_USER(
+            text("NAME").needs(JOIN),
+            "Join as this user of the member's ACL file. Default: default."),
+    JOIN_PASSWORD_FILE(
+            file().needs(JOIN), "Join with the password in this file instead of this node's own."),
+    CLUSTER_RECOVER(
+            text("ID").sets(() -> ServerOptions.Builder::clusterRecover),
+            "Found a new cluster from this member of the cluster ID, which has lost its majority for good. Writes that only the lost nodes had are gone. Stop all nodes first, and give it only once."),
+    RAFT_PORT(
+            integer("PORT").ofNode().between(1, 65_535).sets(() -> ServerOptions.Builder::raftPort),
+            "Port for other nodes. Default: --port plus 10000."),
+    ADVERTISE(
+            text("HOST[:PORT[@RAFTPORT]]").ofNode().sets(() -> ServerOptions.Builder::advertise),
+            "Host name or IP address at which clients and other nodes reach this node. Default: its entry in --cluster-peers, or the address of --bind."),
+    ZONE(
+            text("NAME").ofNode().sets(() -> ServerOptions.Builder::zone),
+            "This node's rack or zone. A shard's replicas are kept in different ones."),
+    SENTINEL_NAME(
+            text("NAME").ofNode().sets(() -> ServerOptions.Builder::sentinelName),
+            "Serve Redis Sentinel clients instead of cluster clients, with the leader as the master NAME. Needs one shard; give it on every node."),
+    REPAIR_AFTER(
+            time("TIME").ofNode().sets(() -> ServerOptions.Builder::repairAfter),
+            "Give the replicas of a node that is silent for this long to spare nodes. Default: 10m."),
+    ELECTION_TIMEOUT(
+            time("TIME").ofNode().sets(() -> ServerOptions.Builder::electionTimeout),
+            "How long a follower waits for its leader; raise it on a slow network. Default: 600ms."),
+    CLUSTER_TLS_CERT(
+            file().ofNode(),
+            "PEM file with this node's certificate for mutual TLS between nodes, which any but a loopback address needs. It must name the advertised host."),
+    CLUSTER_TLS_KEY(file().ofNode(), "PEM file with that certificate's private key, unencrypted."),
+    CLUSTER_TLS_CA(
+            file().ofNode(),
+            "PEM file with the authority that issues the nodes' certificates. Any of its certificates gives control of the cluster, so do not use it for clients.");
 
-    /** The mixin is null unless it declares the option instead. */
-    ServeOption(String flag, Consumer<OptionSpec.Builder> syntax, @Nullable Supplier<T> mixin) {
-        this.flag = flag;
-        this.syntax = syntax;
-        this.mixin = mixin;
+    /** An option's type and rules. */
+    private static final class Rules<T> {
+        private Consumer<OptionSpec.Builder> syntax = _ -> {};
+        private @Nullable Supplier<T> mixin;
+        private boolean isOfNode;
+        private int min = Integer.MIN_VALUE;
+        private int max = Integer.MAX_VALUE;
+        private @Nullable ServeOption needed;
+        private @Nullable String dependents;
+        private @Nullable Supplier<BiConsumer<ServerOptions.Builder, T>> setter;
+
+        Rules<T> with(Consumer<OptionSpec.Builder> more) {
+            syntax = syntax.andThen(more);
+            return this;
+        }
+
+        /** Refuses the option on a standalone server. */
+        Rules<T> ofNode() {
+            isOfNode = true;
+            return this;
+        }
+
+        /** Sets the range of an integer. Without one, the server's range applies. */
+        Rules<T> between(int least, int most) {
+            min = least;
+            max = most;
+            return this;
+        }
+
+        /** Refuses the option without another. */
+        Rules<T> needs(ServeOption other) {
+            needed = other;
+            return this;
+        }
+
+        /** Sets what a message calls the options that need this one, instead of listing them. */
+        Rules<T> neededBy(String summary) {
+            dependents = summary;
+            return this;
+        }
+
+        /**
+         * Sets the method that gets the value. The supplier keeps the help from loading the server.
+         */
+        Rules<T> sets(Supplier<BiConsumer<ServerOptions.Builder, T>> method) {
+            setter = method;
+            return this;
+        }
+
+        void set(ServerOptions.Builder options, OptionSpec parsed) {
+            T value = parsed.getValue();
+            if (setter != null && value != null) {
+                setter.get().accept(options, value);
+            }
+        }
     }
 
-    /** Gives a switch the form {@code --no-NAME}. */
-    ServeOption<T> negatable() {
-        isNegatable = true;
-        return this;
+    @SuppressWarnings("ImmutableEnumChecker") // only the row's own expression changes them
+    private final Rules<?> rules;
+
+    private final String help;
+    private final String flag = "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+    ServeOption(Rules<?> rules, String help) {
+        this.rules = rules;
+        this.help = help;
     }
 
-    /** Refuses the option on a standalone server. */
-    ServeOption<T> ofNode() {
-        isOfNode = true;
-        return this;
-    }
-
-    /** Sets the range of an integer. Without one, the server's range applies. */
-    ServeOption<T> between(int least, int most) {
-        min = least;
-        max = most;
-        return this;
-    }
-
-    /** Refuses the option without another. */
-    ServeOption<T> needs(ServeOption<?> other) {
-        needed = other;
-        return this;
-    }
-
-    /** Sets what a message calls the options that need this one, instead of listing them. */
-    ServeOption<T> neededBy(String summary) {
-        dependents = summary;
-        return this;
-    }
-
-    /** Sets the method that gets the value. A supplier hides it from a help without the server. */
-    ServeOption<T> sets(Supplier<BiConsumer<Builder, T>> method) {
-        setter = method;
-        return this;
+    /** For a {@linkplain #shared shared} option, whose mixin has the help. */
+    ServeOption(Rules<?> rules) {
+        this(rules, "");
     }
 
     boolean isOfNode() {
-        return isOfNode;
+        return rules.isOfNode;
     }
 
     void addTo(CommandSpec command) {
-        if (mixin != null) {
-            command.addMixin(flag, CommandSpec.forAnnotatedObject(mixin.get()));
+        if (rules.mixin != null) {
+            command.addMixin(flag, CommandSpec.forAnnotatedObject(rules.mixin.get()));
         } else {
-            OptionSpec.Builder option = OptionSpec.builder(flag).negatable(isNegatable);
-            syntax.accept(option);
+            OptionSpec.Builder option = OptionSpec.builder(flag).description(help);
+            rules.syntax.accept(option);
             command.addOption(option.build());
         }
     }
 
-    @SuppressWarnings("unchecked") // the row has made the mixin
-    @Nullable T valueIn(CommandSpec command) {
-        return mixin == null
-                ? command.findOption(flag).<T>getValue()
-                : (T) Objects.requireNonNull(command.mixins().get(flag)).userObject();
+    /** Returns null if the option is absent. The value of a shared option is its mixin. */
+    @Nullable Object valueIn(CommandSpec command) {
+        CommandSpec mixin = command.mixins().get(flag);
+        return mixin == null ? command.findOption(flag).getValue() : mixin.userObject();
     }
 
     /** A switch that is off counts as absent. */
     boolean isGivenIn(CommandSpec command) {
-        List<OptionSpec> options =
-                mixin == null
-                        ? List.of(command.findOption(flag))
-                        : Objects.requireNonNull(command.mixins().get(flag)).options();
-        return options.stream()
-                .map(option -> option.<Object>getValue())
-                .anyMatch(value -> value != null && !value.equals(false));
+        Object value = command.findOption(flag).getValue();
+        return value != null && !value.equals(false);
     }
 
     /** Fails if this option is absent, and another that needs it is given. */
-    void checkNeeded(CommandSpec command, List<ServeOption<?>> all) {
-        List<ServeOption<?>> others = all.stream().filter(row -> equals(row.needed)).toList();
+    void checkNeeded(CommandSpec command) {
+        List<ServeOption> others =
+                Stream.of(values()).filter(row -> row.rules.needed == this).toList();
         if (!isGivenIn(command) && others.stream().anyMatch(row -> row.isGivenIn(command))) {
             String flags =
                     others.stream().map(row -> row.flag).collect(Collectors.joining(" and "));
+            String verb = others.size() == 1 ? " needs " : " need ";
             throw CommandFailure.usage(
-                    Objects.requireNonNullElse(dependents, flags)
-                            + (others.size() == 1 ? " needs " : " need ")
-                            + flag);
+                    Objects.requireNonNullElse(rules.dependents, flags) + verb + flag);
         }
     }
 
     /** Checks the value, if there is one, and passes it to the server. */
-    void pass(CommandSpec command, Builder options) {
-        T value = valueIn(command);
-        if (value instanceof Integer number && (number < min || number > max)) {
+    void pass(CommandSpec command, ServerOptions.Builder options) {
+        if (valueIn(command) instanceof Integer value && (value < rules.min || value > rules.max)) {
             throw CommandFailure.usage(
-                    "%s is %s; must be between %s and %s".formatted(flag, number, min, max));
+                    "%s is %s; must be between %s and %s"
+                            .formatted(flag, value, rules.min, rules.max));
         }
-        if (value != null && setter != null) {
-            BiConsumer<Builder, T> method = setter.get();
-            blame(() -> method.accept(options, value));
-        }
+        blame(() -> rules.set(options, command.findOption(flag)));
     }
 
     /** Names this option if the server refuses a value, since its messages do not know the flag. */
@@ -137,5 +303,45 @@ final class ServeOption<T> {
             throw CommandFailure.usage(
                     flag + (": " + message).replaceFirst("^: [a-z]+[A-Z]\\w* is ", " is "));
         }
+    }
+
+    private static <T> Rules<T> value(String label, Class<T> type) {
+        return new Rules<T>().with(option -> option.paramLabel(label).type(type));
+    }
+
+    private static Rules<Integer> integer(String label) {
+        return value(label, Integer.class);
+    }
+
+    private static Rules<String> text(String label) {
+        return value(label, String.class);
+    }
+
+    private static Rules<String> repeated(String label) {
+        return text(label).with(option -> option.type(List.class).auxiliaryTypes(String.class));
+    }
+
+    private static Rules<Path> file() {
+        return value("FILE", Path.class);
+    }
+
+    private static Rules<Long> size() {
+        return value("SIZE", Long.class).with(option -> option.converters(new SizeConverter()));
+    }
+
+    private static Rules<Duration> time(String label) {
+        return value(label, Duration.class)
+                .with(option -> option.converters(new DurationConverter()));
+    }
+
+    private static Rules<Boolean> toggle() {
+        return new Rules<Boolean>().with(option -> option.type(Boolean.class));
+    }
+
+    /** Returns the rules of an option that other commands have too, and a mixin declares. */
+    private static <T> Rules<T> shared(Supplier<T> mixin) {
+        var rules = new Rules<T>();
+        rules.mixin = mixin;
+        return rules;
     }
 }

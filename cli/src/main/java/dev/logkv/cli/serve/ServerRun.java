@@ -1,14 +1,14 @@
 package dev.logkv.cli.serve;
 
-import static dev.logkv.cli.serve.ServeOptions.ADVERTISE;
-import static dev.logkv.cli.serve.ServeOptions.CLUSTER_INIT;
-import static dev.logkv.cli.serve.ServeOptions.COMPRESSION;
-import static dev.logkv.cli.serve.ServeOptions.HTTP_PORT;
-import static dev.logkv.cli.serve.ServeOptions.PORT;
-import static dev.logkv.cli.serve.ServeOptions.RESTORE_IF_EMPTY;
-import static dev.logkv.cli.serve.ServeOptions.SYNC;
-import static dev.logkv.cli.serve.ServeOptions.TLS_KEY;
-import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET;
+import static dev.logkv.cli.serve.ServeOption.ADVERTISE;
+import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
+import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
+import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
+import static dev.logkv.cli.serve.ServeOption.PORT;
+import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
+import static dev.logkv.cli.serve.ServeOption.SYNC;
+import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
+import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
 
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
@@ -25,6 +25,7 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -34,6 +35,7 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,16 +117,19 @@ final class ServerRun {
 
     private void serveStore() {
         if (!DiskStores.holdsStore(store.directory())) {
-            int port = given.get(PORT, PORT_DEFAULT);
+            int port = given.orElse(PORT, PORT_DEFAULT);
             checkFree("--port", new InetSocketAddress(settings.bind(), port));
             if (given.has(HTTP_PORT)) {
                 checkFree(
                         "--http-port",
-                        new InetSocketAddress(settings.bind(), given.get(HTTP_PORT)));
+                        new InetSocketAddress(
+                                settings.bind(), given.get(HTTP_PORT, Integer.class)));
             }
         }
         var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
-        try (Stores.Session session = store.open(given.get(COMPRESSION).applyTo(stores));
+        try (Stores.Session session =
+                        store.open(
+                                given.get(COMPRESSION, CompressionArgument.class).applyTo(stores));
                 LogKVServer server = start(session.db(), settings.options())) {
             stop.onSignal(() -> close(server));
             reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
@@ -201,7 +206,7 @@ final class ServerRun {
     }
 
     private String memberAddress(LogKVServer server) {
-        String host = given.find(ADVERTISE);
+        String host = given.find(ADVERTISE, String.class);
         if (host == null) {
             return format(server.address());
         }
@@ -231,7 +236,7 @@ final class ServerRun {
                                 ServerLog.info(
                                         "backing up continuously to " + repository.location()));
         if (given.has(UNIX_SOCKET)) {
-            ServerLog.info("Unix socket at " + given.get(UNIX_SOCKET).toAbsolutePath());
+            ServerLog.info("Unix socket at " + given.get(UNIX_SOCKET, Path.class).toAbsolutePath());
         }
         String scheme = given.has(TLS_KEY) ? "https://" : "http://";
         server.httpAddress()

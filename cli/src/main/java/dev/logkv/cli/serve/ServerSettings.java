@@ -1,24 +1,25 @@
 package dev.logkv.cli.serve;
 
-import static dev.logkv.cli.serve.ServeOptions.ACL_FILE;
-import static dev.logkv.cli.serve.ServeOptions.BIND;
-import static dev.logkv.cli.serve.ServeOptions.COMPRESSION;
-import static dev.logkv.cli.serve.ServeOptions.HTTP_HOST;
-import static dev.logkv.cli.serve.ServeOptions.MAX_CLIENTS;
-import static dev.logkv.cli.serve.ServeOptions.PASSWORD_FILE;
-import static dev.logkv.cli.serve.ServeOptions.SCRIPTS;
-import static dev.logkv.cli.serve.ServeOptions.SCRIPT_MEMORY;
-import static dev.logkv.cli.serve.ServeOptions.SHARDS;
-import static dev.logkv.cli.serve.ServeOptions.TLS_CA;
-import static dev.logkv.cli.serve.ServeOptions.TLS_CERT;
-import static dev.logkv.cli.serve.ServeOptions.TLS_KEY;
-import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET;
-import static dev.logkv.cli.serve.ServeOptions.UNIX_SOCKET_MODE;
+import static dev.logkv.cli.serve.ServeOption.ACL_FILE;
+import static dev.logkv.cli.serve.ServeOption.BIND;
+import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
+import static dev.logkv.cli.serve.ServeOption.HTTP_HOST;
+import static dev.logkv.cli.serve.ServeOption.MAX_CLIENTS;
+import static dev.logkv.cli.serve.ServeOption.PASSWORD_FILE;
+import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
+import static dev.logkv.cli.serve.ServeOption.SCRIPT_MEMORY;
+import static dev.logkv.cli.serve.ServeOption.SHARDS;
+import static dev.logkv.cli.serve.ServeOption.TLS_CA;
+import static dev.logkv.cli.serve.ServeOption.TLS_CERT;
+import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
+import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
+import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET_MODE;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.cli.option.PemFiles;
 import dev.logkv.server.ServerOptions;
@@ -75,13 +76,13 @@ record ServerSettings(
             Consumer<String> warnings)
             throws IOException {
         List<InetAddress> binds =
-                given.has(BIND) ? BindAddresses.parse(given.get(BIND)) : List.of();
+                given.has(BIND) ? BindAddresses.parse(given.get(BIND, String.class)) : List.of();
         InetAddress bind = binds.isEmpty() ? null : binds.getFirst();
         String password =
                 given.has(PASSWORD_FILE)
-                        ? PasswordSource.ofFile(given.get(PASSWORD_FILE), streams)
+                        ? PasswordSource.ofFile(given.get(PASSWORD_FILE, Path.class), streams)
                         : given.password();
-        Path aclFile = given.find(ACL_FILE);
+        Path aclFile = given.find(ACL_FILE, Path.class);
         if (bind != null
                 && !bind.isLoopbackAddress()
                 && password == null
@@ -89,15 +90,15 @@ record ServerSettings(
                 && !given.has(TLS_CA)) {
             throw CommandFailure.usage(
                     "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca"
-                            .formatted(given.get(BIND), PasswordSource.VARIABLE));
+                            .formatted(given.get(BIND, String.class), PasswordSource.VARIABLE));
         }
         int clientsMax =
-                clientsMax(given.get(MAX_CLIENTS, CLIENTS_DEFAULT), descriptorsMax(), warnings);
+                clientsMax(given.orElse(MAX_CLIENTS, CLIENTS_DEFAULT), descriptorsMax(), warnings);
         ServerOptions.Builder options =
                 ServerOptions.builder().clientsMax(clientsMax).shutdownCommand(true);
         NodeOptions.checkStart(given, isMember);
         given.passTo(options);
-        given.get(COMPRESSION).given().ifPresent(options::compression);
+        given.get(COMPRESSION, CompressionArgument.class).given().ifPresent(options::compression);
         if (bind != null) {
             BIND.blame(() -> options.bind(binds));
         }
@@ -109,10 +110,10 @@ record ServerSettings(
         }
         addTls(given, options);
         addUnixSocket(given, options);
-        given.get(HTTP_HOST, List.of()).forEach(options::httpHost);
+        given.orElse(HTTP_HOST, List.<String>of()).forEach(options::httpHost);
         given.repository()
                 .ifPresent(repository -> options.backup(repository, given.backupPolicy()));
-        Long scriptBytes = given.find(SCRIPT_MEMORY);
+        Long scriptBytes = given.find(SCRIPT_MEMORY, Long.class);
         if (scriptBytes != null && (scriptBytes < 1 << 20 || scriptBytes > 2L << 30)) {
             throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");
         }
@@ -136,7 +137,7 @@ record ServerSettings(
     }
 
     private static MemoryPlan planMemory(ServeArguments given, boolean isMember, int replicas) {
-        int shards = Math.max(1, isMember ? replicas : given.get(SHARDS, replicas));
+        int shards = Math.max(1, isMember ? replicas : given.orElse(SHARDS, replicas));
         var plan =
                 new MemoryPlan(
                         ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
@@ -145,28 +146,28 @@ record ServerSettings(
                         ServerOptions.defaults().storeOptions().build().memoryBudget(),
                         isMember || given.foundsOrJoins() ? shards : 0,
                         given.repository().filter(it -> it.location().contains("://")).isPresent(),
-                        given.get(SCRIPT_MEMORY, 0L));
+                        given.orElse(SCRIPT_MEMORY, 0L));
         return given.has(SCRIPTS) && !given.has(SCRIPT_MEMORY) ? plan.withDefaultScript() : plan;
     }
 
     private static void addUnixSocket(ServeArguments given, ServerOptions.Builder options) {
         if (given.has(UNIX_SOCKET)) {
-            String mode = given.get(UNIX_SOCKET_MODE, "600");
+            String mode = given.orElse(UNIX_SOCKET_MODE, "600");
             if (!mode.matches("0?[0-7]{3}")) {
                 throw CommandFailure.usage(
                         "--unix-socket-mode is '"
                                 + mode
                                 + "'; must be three octal digits, such as 660");
             }
-            options.unixSocket(given.get(UNIX_SOCKET), Integer.parseInt(mode, 8));
+            options.unixSocket(given.get(UNIX_SOCKET, Path.class), Integer.parseInt(mode, 8));
         }
     }
 
     private static void addTls(ServeArguments given, ServerOptions.Builder options)
             throws IOException {
-        Path certificates = given.find(TLS_CERT);
-        Path key = given.find(TLS_KEY);
-        Path authorities = given.find(TLS_CA);
+        Path certificates = given.find(TLS_CERT, Path.class);
+        Path key = given.find(TLS_KEY, Path.class);
+        Path authorities = given.find(TLS_CA, Path.class);
         if (certificates != null && key != null) {
             PemFiles.read(
                     () ->

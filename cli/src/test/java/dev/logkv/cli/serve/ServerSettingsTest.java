@@ -123,16 +123,22 @@ class ServerSettingsTest {
 
     @Test
     void passwordVariable_thatIsEmpty_doesNotMeanNoPassword() {
-        assertThat(PasswordSource.ofVariable(null)).isNull();
-        assertThat(PasswordSource.ofVariable("secret\n")).isEqualTo("secret");
-        fails(() -> PasswordSource.ofVariable(""), ExitCodes.USAGE, "LOGKV_PASSWORD is empty");
+        assertThat(PasswordSource.ofText(PasswordSource.VARIABLE, null)).isNull();
+        assertThat(PasswordSource.ofText(PasswordSource.VARIABLE, "secret\n")).isEqualTo("secret");
+        fails(
+                () -> PasswordSource.ofText(PasswordSource.VARIABLE, ""),
+                ExitCodes.USAGE,
+                "LOGKV_PASSWORD is empty");
     }
 
     @Test
     void passwordVariable_longerThanClientsMaySend_isRefused() {
         String longest = "\u00e9".repeat(8 << 10);
-        assertThat(PasswordSource.ofVariable(longest)).isEqualTo(longest);
-        fails(() -> PasswordSource.ofVariable(longest + "x"), ExitCodes.USAGE, "16 KiB");
+        assertThat(PasswordSource.ofText(PasswordSource.VARIABLE, longest)).isEqualTo(longest);
+        fails(
+                () -> PasswordSource.ofText(PasswordSource.VARIABLE, longest + "x"),
+                ExitCodes.USAGE,
+                "16 KiB");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.SlotRange;
@@ -17,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a {@link Lane} reads and commits: a local store, or a replica of a shard. All that differs
- * between the kinds of lanes is decided here.
+ * between the kinds of lanes is decided here. The defaults are those of a lane without data.
  */
 public interface Backend {
 
     /** Returns the store, or null for a lane without data. */
-    @Nullable LogKV store();
+    default @Nullable LogKV store() {
+        return null;
+    }
 
     /** Returns whether there is a store, and no other lane writes to it. */
     default boolean ownsStore() {
@@ -30,7 +33,9 @@ public interface Backend {
     }
 
     /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
-    Committer committer();
+    default Committer committer() {
+        return NoData.COMMITTER;
+    }
 
     /**
      * Starts a round, and returns its time in epoch milliseconds.
@@ -117,5 +122,8 @@ public interface Backend {
     }
 
     /** Returns the errors that replace the dependent replies of a failed round. */
-    Function<Outbox.Dependence, String> errorsOf(Throwable failure);
+    default Function<Outbox.Dependence, String> errorsOf(Throwable failure, Failures failures) {
+        String error = failures.ofCommit(failure);
+        return _ -> error;
+    }
 }

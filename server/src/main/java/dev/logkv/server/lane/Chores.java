@@ -1,7 +1,5 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.node.Pause;
 import dev.logkv.server.spi.Effects;
 import java.util.List;
 
@@ -11,20 +9,16 @@ import java.util.List;
  * backlog, sweeps alternate with the clients' rounds.
  */
 final class Chores {
+    private final Workspace work;
     private final Chore[] all;
-    private final Backend backend;
-    private final Keyspace keyspace;
     private final Dispatcher dispatcher;
-    private final Pause pause;
     private boolean isDue;
     private boolean isSweep;
 
-    Chores(List<Chore> all, Workspace work, Dispatcher dispatcher, Pause pause) {
+    Chores(List<Chore> all, Workspace work, Dispatcher dispatcher) {
+        this.work = work;
         this.all = all.toArray(Chore[]::new);
         this.dispatcher = dispatcher;
-        this.pause = pause;
-        backend = work.backend();
-        keyspace = work.keyspace();
     }
 
     boolean isDue() {
@@ -46,7 +40,7 @@ final class Chores {
     }
 
     void beginRound() {
-        if (!backend.isFollower() && !pause.isActive()) {
+        if (!work.backend().isFollower() && !work.pause().isActive()) {
             for (Chore chore : all) {
                 chore.beginRound(dispatcher);
             }
@@ -56,9 +50,10 @@ final class Chores {
     void sweep() {
         isDue = false;
         for (Chore chore : all) {
-            if (!backend.isFollower()
-                    && !keyspace.overlay().isRoundFull()
-                    && (!pause.isActive() || (pause.isOnlyStalled() && chore.sweepsInStall()))) {
+            if (!work.backend().isFollower()
+                    && !work.keyspace().overlay().isRoundFull()
+                    && (!work.pause().isActive()
+                            || (work.pause().isOnlyStalled() && chore.sweepsInStall()))) {
                 isDue |= chore.sweep(dispatcher);
             }
         }
@@ -72,7 +67,7 @@ final class Chores {
 
     /** Returns for how long writers should be held back, for the store or for any chore. */
     long writeDelayMillis() {
-        long millis = backend.committer().writeDelayMillis();
+        long millis = work.backend().committer().writeDelayMillis();
         for (Chore chore : all) {
             millis = Math.max(millis, chore.writeDelayMillis());
         }

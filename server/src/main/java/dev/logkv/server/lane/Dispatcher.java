@@ -26,7 +26,6 @@ import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.Failures;
-import dev.logkv.server.node.Pause;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
@@ -35,7 +34,6 @@ import dev.logkv.server.spi.Postponed;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +48,6 @@ final class Dispatcher {
     private final Savepoints savepoints;
     private final KeyEvents events;
     private final Acl acl;
-    private final Pause pause;
-    private final Parking parking;
-    private final Executor loop;
     private final CommandTimer timer;
     private final Statistics statistics;
     private final SplittableRandom seeds = new SplittableRandom();
@@ -62,23 +57,12 @@ final class Dispatcher {
     /** Whether the round has writes other than the deletion of expired keys. */
     private boolean roundHasWrites;
 
-    Dispatcher(
-            Workspace work,
-            Savepoints savepoints,
-            KeyEvents events,
-            Acl acl,
-            Pause pause,
-            Parking parking,
-            Executor loop,
-            Statistics statistics) {
+    Dispatcher(Workspace work, Savepoints savepoints, KeyEvents events, Acl acl) {
         this.work = work;
         this.savepoints = savepoints;
         this.events = events;
         this.acl = acl;
-        this.pause = pause;
-        this.parking = parking;
-        this.loop = loop;
-        this.statistics = statistics;
+        statistics = work.statistics();
         keyspace = work.keyspace();
         outbox = work.outbox();
         timer = work.timer();
@@ -96,7 +80,7 @@ final class Dispatcher {
 
     /** Makes lookups leave expired keys in place whenever the lane must not write. */
     void updateExpiry() {
-        keyspace.setKeepsExpired(pause.isActive() || work.backend().isFollower());
+        keyspace.setKeepsExpired(work.pause().isActive() || work.backend().isFollower());
     }
 
     void dispatch(Client client, Request request) {
@@ -104,9 +88,7 @@ final class Dispatcher {
             // The shard has split since the request was routed.
             case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
                     client.input().hold(new Pending(run, null));
-            case Run run
-                    when run.place() == Retry.Place.THREAD
-                            && work.offloadRules().mayOffload(client, run) ->
+            case Run run when run.place() == Retry.Place.THREAD && work.mayOffload(client, run) ->
                     awaitThread(client, run);
             case Run run -> run(client, run, null);
             case Request.Gathered(Gather gather) -> outbox.end(client, gather);
@@ -229,7 +211,7 @@ final class Dispatcher {
     void conclude(Attempt attempt) {
         Execution execution = attempt.execution();
         if (attempt.miss() != null) {
-            parking.park(work.rehearsals(), execution, attempt.miss(), attempt.nanos());
+            work.parking().park(work.rehearsals(), execution, attempt.miss(), attempt.nanos());
             return;
         }
         if (attempt.error() != null) {
@@ -312,7 +294,7 @@ final class Dispatcher {
         client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
         Outcome.await(
                 later,
-                loop,
+                work.loop(),
                 failure -> client.submit(target -> endWait(client, target, later, failure)));
     }
 

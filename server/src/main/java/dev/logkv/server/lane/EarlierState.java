@@ -5,7 +5,6 @@ import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
-import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
 import java.util.function.Function;
@@ -22,11 +21,6 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     @Override
     public boolean ownsStore() {
         return false;
-    }
-
-    @Override
-    public Committer committer() {
-        return NoData.COMMITTER;
     }
 
     /** At a later time, a key could expire for a read that the command then keeps. */
@@ -55,7 +49,7 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     }
 
     @Override
-    public Function<Outbox.Dependence, String> errorsOf(Throwable failure) {
+    public Function<Outbox.Dependence, String> errorsOf(Throwable failure, Failures failures) {
         return _ -> Failures.reply(failure);
     }
 }

@@ -7,7 +7,6 @@ import dev.logkv.server.keyspace.Recency;
 import dev.logkv.server.keyspace.Victim;
 import dev.logkv.server.keyspace.VictimSearch;
 import dev.logkv.server.node.DiskBound;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
@@ -50,16 +49,13 @@ final class Evictor implements Chore {
     /** Writers wait this long for any progress. After that, they fail if they find no room. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Scheduler lane;
+    private final Workspace work;
     private final Keyspace keyspace;
     private final LogKV store;
     private final Committer committer;
     private final DiskBound bound;
-    private final Loaders loaders;
-    private final Failures failures;
     private final Recency recency;
     private final long bytesMax;
-    private final long roundBytesMax;
     private final ArrayDeque<Victim> victims = new ArrayDeque<>();
     private VictimSearch search;
 
@@ -81,18 +77,9 @@ final class Evictor implements Chore {
     private long progressNanos = surveyedNanos;
     private long roundNameBytes;
 
-    Evictor(
-            Workspace work,
-            DiskBound bound,
-            Loaders loaders,
-            Failures failures,
-            long memoryBytes,
-            long roundBytesMax) {
-        this.roundBytesMax = roundBytesMax;
+    Evictor(Workspace work, DiskBound bound, long memoryBytes) {
+        this.work = work;
         this.bound = bound;
-        this.loaders = loaders;
-        this.failures = failures;
-        lane = work.lane();
         keyspace = work.keyspace();
         store = Objects.requireNonNull(work.backend().store());
         committer = work.backend().committer();
@@ -135,7 +122,7 @@ final class Evictor implements Chore {
     @Override
     public long writeDelayMillis() {
         long now = System.nanoTime();
-        boolean isExempt = lane.isFollower() || isFull;
+        boolean isExempt = work.lane().isFollower() || isFull;
         boolean hasRoom = isExempt || hasRoom();
         roomNanos = hasRoom ? now : roomNanos;
         if (isExempt || (hasRoom && excessBytes() < bytesMax / HOLD_PART)) {
@@ -190,7 +177,7 @@ final class Evictor implements Chore {
         for (int count = 0;
                 count < ROUND_KEYS_MAX
                         && !victims.isEmpty()
-                        && keyspace.overlay().bytes() + roundNameBytes < roundBytesMax;
+                        && keyspace.overlay().bytes() + roundNameBytes < work.roundBytesMax();
                 count++) {
             dispatcher.runInternal(() -> evict(victims.remove()));
         }
@@ -224,9 +211,11 @@ final class Evictor implements Chore {
                 result.completeAsync(
                         () -> SpaceSurvey.take(store, own, search, isStarved),
                         task ->
-                                loaders.add(
-                                        new Loaders.Load(
-                                                List.of(task), () -> lane.whenOnLoop(end))));
+                                work.loaders()
+                                        .add(
+                                                new Loaders.Load(
+                                                        List.of(task),
+                                                        () -> work.lane().whenOnLoop(end))));
         isSurveying = true;
         isChanged = false;
     }
@@ -234,12 +223,12 @@ final class Evictor implements Chore {
     private void endSurvey(CompletableFuture<SpaceSurvey> result, long countedBytes) {
         isSurveying = false;
         surveyedNanos = System.nanoTime();
-        if (lane.isFollower()) {
+        if (work.lane().isFollower()) {
             return;
         }
         hasFailed = result.isCompletedExceptionally();
         if (hasFailed) {
-            failures.ofCommand(result.exceptionNow());
+            work.failures().ofCommand(result.exceptionNow());
             return;
         }
         SpaceSurvey survey = result.resultNow();
@@ -252,7 +241,7 @@ final class Evictor implements Chore {
         victims.addAll(survey.victims());
         recency.fit(survey.keys());
         if (!isFull) {
-            lane.scheduleSweep();
+            work.lane().scheduleSweep();
         }
     }
 

@@ -370,9 +370,7 @@ public final class Execution implements ClientCaller {
     }
 
     private boolean mayOffload() {
-        return !isOffloaded
-                && request.place() != Place.LOOP
-                && work.offloadRules().mayOffload(client, request);
+        return !isOffloaded && request.place() != Place.LOOP && work.mayOffload(client, request);
     }
 
     private void refuseIfNested() {

@@ -4,7 +4,6 @@ import dev.logkv.CacheMiss;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.hash.HashValue;
 import java.util.ArrayList;
@@ -32,12 +31,8 @@ final class ExpirySweep implements Chore {
     /** After this many runs in a row that only missed, the next one waits for the disk itself. */
     private static final int FUTILE_RUNS_MAX = 4;
 
-    private final Scheduler lane;
-    private final Parking parking;
+    private final Workspace work;
     private final Keyspace keyspace;
-    private final Rehearsals rehearsals;
-    private final Failures failures;
-    private final long bytesMax;
 
     /** For each database, the position in its expiry index up to which entries are skipped. */
     private final byte[][] skipped = new byte[Keyspace.DATABASES][];
@@ -55,13 +50,9 @@ final class ExpirySweep implements Chore {
     private boolean isLoading;
     private int futileRuns;
 
-    ExpirySweep(Workspace work, Parking parking, Failures failures, long bytesMax) {
-        lane = work.lane();
-        this.parking = parking;
+    ExpirySweep(Workspace work) {
+        this.work = work;
         keyspace = work.keyspace();
-        rehearsals = work.rehearsals();
-        this.failures = failures;
-        this.bytesMax = bytesMax;
         Arrays.fill(skipped, Bytes.EMPTY);
     }
 
@@ -75,20 +66,20 @@ final class ExpirySweep implements Chore {
         if (futileRuns < FUTILE_RUNS_MAX) {
             sweepAll(dispatcher);
         } else {
-            parking.readInline(() -> sweepAll(dispatcher));
+            work.parking().readInline(() -> sweepAll(dispatcher));
         }
         futileRuns = reads.isEmpty() || keyspace.overlay().bytes() > 0 ? 0 : futileRuns + 1;
         if (reads.isEmpty()) {
             return interrupted;
         }
-        parking.loaders().add(new Loaders.Load(List.copyOf(reads), this::endLoad));
+        work.loaders().add(new Loaders.Load(List.copyOf(reads), this::endLoad));
         isLoading = true;
         return false;
     }
 
     private void endLoad() {
         isLoading = false;
-        lane.scheduleSweep();
+        work.lane().scheduleSweep();
     }
 
     private void sweepAll(Dispatcher dispatcher) {
@@ -115,7 +106,7 @@ final class ExpirySweep implements Chore {
             int[] left = {KEYS_MAX};
             rehearse(miss, own -> own.database(index).visitDue(after, _ -> --left[0] > 0));
         } catch (RuntimeException e) {
-            failures.ofCommand(e);
+            work.failures().ofCommand(e);
             // The index itself is unreadable, up to an unknown position.
             skipped[index] = Bytes.ofLong(previousRunMillis);
         }
@@ -136,16 +127,17 @@ final class ExpirySweep implements Chore {
         interrupted =
                 ++visited >= KEYS_MAX
                         || reads.size() >= MISSES_MAX
-                        || keyspace.overlay().bytes() + nameBytes >= bytesMax;
+                        || keyspace.overlay().bytes() + nameBytes >= work.roundBytesMax();
         return !interrupted;
     }
 
     /** Leaves expired fields only if the round is full. Loaders call this too. */
     private void sweepFields(Item hash) {
-        new HashValue(hash).deleteExpired(() -> hash.keyspace().overlay().bytes() < bytesMax);
+        new HashValue(hash)
+                .deleteExpired(() -> hash.keyspace().overlay().bytes() < work.roundBytesMax());
     }
 
-    private void rehearse(CacheMiss miss, Consumer<Keyspace> work) {
-        reads.add(rehearsals.after(miss, work));
+    private void rehearse(CacheMiss miss, Consumer<Keyspace> task) {
+        reads.add(work.rehearsals().after(miss, task));
     }
 }

@@ -3,20 +3,13 @@ package dev.logkv.server.lane;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.KeyEvent;
-import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Tracking;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the events of a command that has ended to the parts of the server that observe keys. */
-record KeyEvents(
-        Workspace work,
-        Tracking tracking,
-        Parking parking,
-        Statistics statistics,
-        Failures failures) {
+record KeyEvents(Workspace work, Tracking tracking) {
 
     /**
      * Handles and removes all events.
@@ -35,7 +28,7 @@ record KeyEvents(
                     tracking.modified(key, expired ? null : origin, work.outbox());
                 }
                 case KeyEvent.FieldsExpired(long count) ->
-                        statistics.add(Counter.EXPIRED_SUBKEYS, count);
+                        work.statistics().add(Counter.EXPIRED_SUBKEYS, count);
                 case KeyEvent.Signaled(Key key) -> work.blocked().modified(key);
                 case KeyEvent.Replaced(int database) -> {
                     // Nothing can spill into a range whose deletion is pending.
@@ -45,8 +38,9 @@ record KeyEvents(
                     tracking.replaced();
                 }
                 case KeyEvent.Notification notification -> {
-                    statistics.add(Counter.EXPIRED_KEYS, isExpiry(notification) ? 1 : 0);
-                    statistics.add(Counter.EVICTED_KEYS, notification.eventClass() == 'e' ? 1 : 0);
+                    work.statistics().add(Counter.EXPIRED_KEYS, isExpiry(notification) ? 1 : 0);
+                    work.statistics()
+                            .add(Counter.EVICTED_KEYS, notification.eventClass() == 'e' ? 1 : 0);
                     work.publisher().notify(notification);
                 }
                 case KeyEvent.Deferred(Runnable action) -> action.run();
@@ -74,10 +68,15 @@ record KeyEvents(
     private boolean exists(Key key) {
         try {
             // The command has ended, so it can no longer be undone and parked.
-            return parking.testInline(
-                    () -> work.keyspace().database(key.database()).peek(key.name()).exists());
+            return work.parking()
+                    .testInline(
+                            () ->
+                                    work.keyspace()
+                                            .database(key.database())
+                                            .peek(key.name())
+                                            .exists());
         } catch (RuntimeException e) {
-            failures.ofCommand(e);
+            work.failures().ofCommand(e);
             return false;
         }
     }

@@ -2,10 +2,8 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheOnly;
 import dev.logkv.server.connection.Client;
-import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Layout;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.SlotRange;
@@ -13,7 +11,6 @@ import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,20 +30,14 @@ public final class Lane implements Scheduler {
     /** What {@link LaneFactory} builds for a lane. */
     record Parts(Workspace work, Turns turns, Chores chores, Offload offload, Round round) {}
 
-    private final ScheduledExecutorService loop;
-    private final Clients clients;
-    private final Failures failures;
-
-    /** Null for the home lane, whose rounds never wait for memory. */
-    private final @Nullable CommitMemory memory;
-
+    private final boolean isHome;
     private final Consumer<Lane> onIdle;
     private final Workspace work;
     private final Turns turns;
     private final Chores chores;
     private final Offload offload;
     private final Round round;
-    private final LongSupplier writeDelay = this::writeDelayMillis;
+    private final LongSupplier writeDelay;
     private final ArrayDeque<Runnable> afterOffload = new ArrayDeque<>();
 
     /** Whether a round is scheduled, running or being committed. */
@@ -61,17 +52,8 @@ public final class Lane implements Scheduler {
     /** Whether it runs and commits nothing any more. */
     private boolean isAbandoned;
 
-    Lane(
-            ScheduledExecutorService loop,
-            Clients clients,
-            Failures failures,
-            @Nullable CommitMemory memory,
-            Consumer<Lane> onIdle,
-            Function<Lane, Parts> assembly) {
-        this.loop = loop;
-        this.clients = clients;
-        this.failures = failures;
-        this.memory = memory;
+    Lane(boolean isHome, Consumer<Lane> onIdle, Function<Lane, Parts> assembly) {
+        this.isHome = isHome;
         this.onIdle = onIdle;
         Parts parts = assembly.apply(this);
         work = parts.work();
@@ -79,6 +61,7 @@ public final class Lane implements Scheduler {
         chores = parts.chores();
         offload = parts.offload();
         round = parts.round();
+        writeDelay = () -> isAbandoned ? 0 : chores.writeDelayMillis();
     }
 
     /**
@@ -178,7 +161,7 @@ public final class Lane implements Scheduler {
     @Override
     public void scheduleRound() {
         if (!busy) {
-            loop.execute(this::runRound);
+            work.loop().execute(this::runRound);
             busy = true;
         }
     }
@@ -245,8 +228,8 @@ public final class Lane implements Scheduler {
         if (isAbandoned) {
             return;
         }
-        if (memory != null && memory.isExhausted()) {
-            memory.postpone(this::runRound);
+        if (!isHome && work.memory().isExhausted()) {
+            work.memory().postpone(this::runRound);
             return;
         }
         try {
@@ -255,7 +238,7 @@ public final class Lane implements Scheduler {
             CacheOnly.run(round::run);
         } catch (RuntimeException | Error e) {
             abandonIfShortage(e);
-            failures.ofCommand(e);
+            work.failures().ofCommand(e);
         } finally {
             if (offload.isEmpty()) {
                 commitRound();
@@ -272,7 +255,7 @@ public final class Lane implements Scheduler {
         isOffloaded = true;
         offload.start(this::endOffload);
         if (offload.earlierState() != null) {
-            loop.execute(turns::routeAgain);
+            work.loop().execute(turns::routeAgain);
         }
     }
 
@@ -305,7 +288,7 @@ public final class Lane implements Scheduler {
         if (commit.isDone()) {
             afterCommit(Outcome.failureOf(commit));
         } else {
-            Outcome.await(commit, loop, this::afterCommit);
+            Outcome.await(commit, work.loop(), this::afterCommit);
         }
     }
 
@@ -339,7 +322,7 @@ public final class Lane implements Scheduler {
         busy = round.end(failure != null);
         if (busy) {
             // Unlike execute, this lets the event loop poll its sockets first.
-            var _ = loop.schedule(this::runRound, 0, TimeUnit.MILLISECONDS);
+            var _ = work.loop().schedule(this::runRound, 0, TimeUnit.MILLISECONDS);
         } else {
             onIdle.accept(this);
         }
@@ -348,8 +331,8 @@ public final class Lane implements Scheduler {
     /** Some client has lost its turn or a reply, and would take the next reply for it. */
     private void closeClients(Throwable failure) {
         abandonIfShortage(failure);
-        clients.killAll();
-        failures.ofCommand(failure);
+        work.clients().killAll();
+        work.failures().ofCommand(failure);
     }
 
     /**
@@ -361,9 +344,5 @@ public final class Lane implements Scheduler {
         if (failure instanceof LinkageError broken) {
             throw broken;
         }
-    }
-
-    private long writeDelayMillis() {
-        return isAbandoned ? 0 : chores.writeDelayMillis();
     }
 }

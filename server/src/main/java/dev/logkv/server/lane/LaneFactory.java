@@ -3,8 +3,6 @@ package dev.logkv.server.lane;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.measure.Statistics;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Splitting;
@@ -66,13 +64,7 @@ public final class LaneFactory {
      * @param onIdle learns that a round has ended, and no other is due
      */
     public Lane create(Backend backend, @Nullable Lane home, Consumer<Lane> onIdle) {
-        return new Lane(
-                node.loop(),
-                node.clients(),
-                node.failures(),
-                home == null ? null : memory,
-                onIdle,
-                lane -> assemble(lane, backend, home));
+        return new Lane(home == null, onIdle, lane -> assemble(lane, backend, home));
     }
 
     /** Waits for the disk reads in flight, and ends their threads. Any thread may call this. */
@@ -81,62 +73,26 @@ public final class LaneFactory {
     }
 
     private Lane.Parts assemble(Lane lane, Backend backend, @Nullable Lane home) {
-        Statistics statistics = node.statistics();
-        Failures failures = node.failures();
         // A command may start in an almost full round, and the two must fit into one commit.
         long commitBytesMax = backend.committer().bytesMax();
         long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
         long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
         var overlay = new Overlay(backend.store(), commandBytesMax, commitBytesMax - marginBytes);
         Workspace work = workspace(lane, backend, home, overlay, roundBytesMax);
-        Evictor evictor = evictor(work, roundBytesMax);
-        var undoLog = new UndoLog(backend, evictor, overlay, failures, statistics);
-        var events = new KeyEvents(work, node.tracking(), parking, statistics, failures);
+        Evictor evictor = evictor(work);
+        var undoLog = new UndoLog(work, evictor);
+        var events = new KeyEvents(work, node.tracking());
         work.keyspace().keepEventsIf(events::isObserved);
-        var tally = new Tally(statistics, node.slowLog(), node.monitors());
-        var savepoints =
-                new Savepoints(
-                        work,
-                        evictor,
-                        undoLog,
-                        node.acl(),
-                        node.tracking(),
-                        parking,
-                        tally,
-                        statistics,
-                        failures);
-        var dispatcher =
-                new Dispatcher(
-                        work,
-                        savepoints,
-                        events,
-                        node.acl(),
-                        node.pause(),
-                        parking,
-                        node.loop(),
-                        statistics);
-        var offload =
-                new Offload(
-                        work, dispatcher, tally, memory, node.clients(), failures, roundBytesMax);
-        var timer = new RoundTimer(statistics);
-        var turns =
-                new Turns(
-                        work, dispatcher, offload, node.clients(), failures, timer, roundBytesMax);
-        var chores =
-                new Chores(chores(work, evictor, roundBytesMax), work, dispatcher, node.pause());
-        var shared = new Round.Shared(node.clock(), statistics, node.pause(), parking, memory);
+        var tally = new Tally(node.statistics(), node.slowLog(), node.monitors());
+        var savepoints = new Savepoints(work, evictor, undoLog, node.acl(), node.tracking(), tally);
+        var dispatcher = new Dispatcher(work, savepoints, events, node.acl());
+        var offload = new Offload(work, dispatcher, tally);
+        var timer = new RoundTimer(node.statistics());
+        var turns = new Turns(work, dispatcher, offload, timer);
+        var chores = new Chores(chores(work, evictor), work, dispatcher);
         Runnable invalidate = () -> invalidateCaches(Objects.requireNonNullElse(home, lane));
         var round =
-                new Round(
-                        work,
-                        dispatcher,
-                        turns,
-                        chores,
-                        undoLog,
-                        timer,
-                        shared,
-                        marginBytes,
-                        invalidate);
+                new Round(work, dispatcher, turns, chores, undoLog, timer, marginBytes, invalidate);
         return new Lane.Parts(work, turns, chores, offload, round);
     }
 
@@ -163,39 +119,43 @@ public final class LaneFactory {
                 new BlockedClients(lane, keyspace, node.pause(), parking, node.loop()),
                 new Publisher(node.pubSub(), node.cluster(), outbox, home),
                 new Rehearsals(keyspace, backend, parking.loaders(), commandBytesMax),
-                new OffloadRules(backend, keyspace, threads, node.monitors(), node.pause()),
                 new CommandTimer(),
                 isSentinel && !isHome
                         ? new Deliveries(keyspace, outbox, parking, node.clock(), roundBytesMax)
-                        : null);
+                        : null,
+                roundBytesMax,
+                node.loop(),
+                node.clock(),
+                node.clients(),
+                node.statistics(),
+                node.failures(),
+                node.pause(),
+                node.monitors(),
+                threads,
+                parking,
+                memory);
     }
 
     /** Returns null unless the lane writes to a store with a disk bound. */
-    private @Nullable Evictor evictor(Workspace work, long roundBytesMax) {
+    private @Nullable Evictor evictor(Workspace work) {
         Backend backend = work.backend();
         if (node.diskBound().bytesMax() == 0 || !backend.ownsStore()) {
             return null;
         }
         long memoryBytes = commandBytesMax / Math.max(1, backend.shardCount());
-        return new Evictor(
-                work,
-                node.diskBound(),
-                parking.loaders(),
-                node.failures(),
-                memoryBytes,
-                roundBytesMax);
+        return new Evictor(work, node.diskBound(), memoryBytes);
     }
 
     /** Returns the chores in the order in which they run. */
-    private List<Chore> chores(Workspace work, @Nullable Evictor evictor, long bytesMax) {
+    private static List<Chore> chores(Workspace work, @Nullable Evictor evictor) {
         var chores = new ArrayList<Chore>();
         Optional.ofNullable(work.deliveries()).ifPresent(chores::add);
         Optional.ofNullable(evictor).ifPresent(chores::add);
         Splitting splitting = work.backend().splitting();
         if (splitting != null) {
-            chores.add(new Splitter(work, splitting, parking.loaders(), bytesMax / 2));
+            chores.add(new Splitter(work, splitting));
         }
-        chores.add(new ExpirySweep(work, parking, node.failures(), bytesMax));
+        chores.add(new ExpirySweep(work));
         return chores;
     }
 

@@ -4,18 +4,15 @@ import dev.logkv.LogKV;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Limits;
-import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Request.Run;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
-import java.util.function.Function;
 
 /**
  * The backend of a standalone server. It alone changes its data, so a read needs no confirmation.
  */
-public record LocalBackend(LogKV store, Committer committer, Failures failures) implements Backend {
+public record LocalBackend(LogKV store, Committer committer) implements Backend {
 
     /** Only the threads of a cluster have interpreters. */
     @Override
@@ -33,11 +30,5 @@ public record LocalBackend(LogKV store, Committer committer, Failures failures) 
     @Override
     public Overlay freeze(Overlay overlay) {
         return overlay.freeze();
-    }
-
-    @Override
-    public Function<Outbox.Dependence, String> errorsOf(Throwable failure) {
-        String error = failures.ofCommit(failure);
-        return _ -> error;
     }
 }

@@ -6,14 +6,12 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Branch;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
-import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
@@ -59,16 +57,10 @@ final class Offload {
     }
 
     private final Workspace work;
-    private final OffloadRules rules;
     private final Keyspace keyspace;
     private final Dispatcher dispatcher;
     private final Tally tally;
-    private final CommandTimer timer;
-    private final CommitMemory memory;
-    private final Clients clients;
-    private final Failures failures;
     private final long shareBytes;
-    private final long roundBytesMax;
     private final List<Turn> turns = new ArrayList<>();
 
     /** The size of the round's messages, if each event becomes one. */
@@ -76,25 +68,12 @@ final class Offload {
 
     private @Nullable Overlay earlierState;
 
-    Offload(
-            Workspace work,
-            Dispatcher dispatcher,
-            Tally tally,
-            CommitMemory memory,
-            Clients clients,
-            Failures failures,
-            long roundBytesMax) {
+    Offload(Workspace work, Dispatcher dispatcher, Tally tally) {
         this.work = work;
         this.dispatcher = dispatcher;
         this.tally = tally;
-        this.memory = memory;
-        this.clients = clients;
-        this.failures = failures;
-        this.roundBytesMax = roundBytesMax;
         keyspace = work.keyspace();
-        rules = work.offloadRules();
-        timer = work.timer();
-        shareBytes = work.backend().offloadBytesMax(clients.limits());
+        shareBytes = work.backend().offloadBytesMax(work.clients().limits());
     }
 
     boolean isEmpty() {
@@ -111,7 +90,7 @@ final class Offload {
      */
     boolean takes(Client client, Run request) {
         return turns.isEmpty()
-                ? rules.prefersThread(request) && rules.mayOffload(client, request)
+                ? work.prefersThread(request) && work.mayOffload(client, request)
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
 
@@ -121,7 +100,7 @@ final class Offload {
         client.input().hold(new Pending(first, work.lane()));
         if (first.place() != Retry.Place.LOOP
                 && first.place() != Retry.Place.LOOP_IF_SMALL
-                && rules.isLocal(client, first)) {
+                && work.isLocal(client, first)) {
             Branch branch = client.branch();
             turn.replyBytesLeft = branch == null ? Long.MAX_VALUE : branch.roomBytes();
             turn.session = client.session().copy();
@@ -141,7 +120,7 @@ final class Offload {
 
     /** Passes the lane to a shard thread. The continuation runs on the event loop afterwards. */
     void start(Runnable continuation) {
-        memory.hold(clients.limits().shareBytes());
+        work.memory().hold(work.clients().limits().shareBytes());
         for (Turn turn : turns) {
             if (turn.client.hasEnded()) {
                 turn.requests.clear(); // it may have been told that they were refused
@@ -154,9 +133,9 @@ final class Offload {
         try {
             earlierState = work.backend().freeze(keyspace.overlay());
         } catch (RuntimeException | Error e) {
-            failures.ofCommand(e); // the reads then wait
+            work.failures().ofCommand(e); // the reads then wait
         }
-        rules.threads().run(() -> CacheOnly.run(this::run), continuation);
+        work.threads().run(() -> CacheOnly.run(this::run), continuation);
     }
 
     /** Implements {@link Lane#earlierState}. */
@@ -166,7 +145,7 @@ final class Offload {
 
     /** Releases what was held while the thread ran. */
     void release() {
-        memory.release(clients.limits().shareBytes());
+        work.memory().release(work.clients().limits().shareBytes());
         Overlay earlier = earlierState;
         earlierState = null;
         if (earlier != null) {
@@ -176,7 +155,7 @@ final class Offload {
 
     /** Attempts requests until the round is full. This alone runs on the shard thread. */
     private void run() {
-        long startNanos = timer.restart();
+        long startNanos = work.timer().restart();
         int count = 0;
         for (Turn turn : turns) {
             try {
@@ -217,13 +196,13 @@ final class Offload {
                 count += conclude(turn.client, turn.results.get(i), i == 0) ? 1 : 0;
             } catch (RuntimeException | Error e) {
                 Shortage.rethrow(e);
-                clients.kill(turn.client); // it would take the next reply for this one
-                failures.ofCommand(e);
+                work.clients().kill(turn.client); // it would take the next reply for this one
+                work.failures().ofCommand(e);
             }
         }
         if (turn.failure != null) {
             Shortage.rethrow(turn.failure);
-            turn.client.disconnect(failures.ofCommand(turn.failure).reply());
+            turn.client.disconnect(work.failures().ofCommand(turn.failure).reply());
         }
         return count;
     }
@@ -283,9 +262,12 @@ final class Offload {
     }
 
     private boolean hasRoom(int count, long startNanos) {
-        return Turns.hasTime(count, timer.nanos() - startNanos, clients.limits().roundNanosMax())
-                && keyspace.overlay().bytes() < roundBytesMax
+        return Turns.hasTime(
+                        count,
+                        work.timer().nanos() - startNanos,
+                        work.clients().limits().roundNanosMax())
+                && keyspace.overlay().bytes() < work.roundBytesMax()
                 && !keyspace.overlay().isRoundFull()
-                && work.outbox().replies().position() + messageBytes < roundBytesMax;
+                && work.outbox().replies().position() + messageBytes < work.roundBytesMax();
     }
 }

@@ -2,10 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.LatencySpikes;
-import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
-import dev.logkv.server.measure.WallClock;
-import dev.logkv.server.node.Pause;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.SlotRange;
 import java.util.concurrent.CompletableFuture;
@@ -22,21 +19,12 @@ final class Round {
     private final Chores chores;
     private final UndoLog undoLog;
     private final RoundTimer roundTimer;
-    private final Shared shared;
     private final long marginBytes;
     private final Runnable invalidateCaches;
 
     private long startNanos;
     private boolean hasEffects;
     private long heldBytes;
-
-    /** What the rounds of all lanes use. */
-    record Shared(
-            WallClock clock,
-            Statistics statistics,
-            Pause pause,
-            Parking parking,
-            CommitMemory memory) {}
 
     /**
      * Creates it.
@@ -51,7 +39,6 @@ final class Round {
             Chores chores,
             UndoLog undoLog,
             RoundTimer roundTimer,
-            Shared shared,
             long marginBytes,
             Runnable invalidateCaches) {
         this.work = work;
@@ -60,7 +47,6 @@ final class Round {
         this.chores = chores;
         this.undoLog = undoLog;
         this.roundTimer = roundTimer;
-        this.shared = shared;
         this.marginBytes = marginBytes;
         this.invalidateCaches = invalidateCaches;
         backend = work.backend();
@@ -76,14 +62,14 @@ final class Round {
         boolean followsSweep = chores.isSweep() && hasEffects;
         chores.chooseRound(turns.isStopped());
         if (!followsSweep) {
-            shared.pause().stallIfNeeded(writeDelay);
+            work.pause().stallIfNeeded(writeDelay);
         }
     }
 
     /** Fixes the round's time, its role and the data that it sees. */
     void begin() {
         dispatcher.beginRound();
-        keyspace.beginRound(backend.beginRound(shared.clock().read(startNanos), this::distrust));
+        keyspace.beginRound(backend.beginRound(work.clock().read(startNanos), this::distrust));
         keyspace.follow(backend.topology());
         dispatcher.updateExpiry();
         if (backend.isFollower()) {
@@ -108,28 +94,28 @@ final class Round {
             if (chores.isSweep()) {
                 chores.sweep();
                 long nanos = work.timer().restart() - startNanos;
-                shared.statistics()
+                work.statistics()
                         .spikes()
                         .record(LatencySpikes.Event.EXPIRE_CYCLE, keyspace.now(), nanos);
             } else if (turns.run(startNanos)) {
-                shared.statistics().add(Counter.TOTAL_ROUNDS, 1);
+                work.statistics().add(Counter.TOTAL_ROUNDS, 1);
             }
         } finally {
-            shared.parking().loaders().flush();
+            work.loaders().flush();
         }
     }
 
     /** Does the same for what is left after an offload. */
     void resume() {
         turns.resumeAfterOffload();
-        shared.parking().loaders().flush();
+        work.loaders().flush();
     }
 
     /** Passes the writes to the backend. The result completes on any thread. */
     CompletableFuture<@Nullable Void> commit() {
         roundTimer.beginCommit();
         heldBytes = work.outbox().bytes() + keyspace.overlay().bytes();
-        shared.memory().hold(heldBytes);
+        work.memory().hold(heldBytes);
         try {
             Effects effects;
             try {
@@ -147,14 +133,14 @@ final class Round {
 
     /** Sends the replies. If the commit has failed, those that depend on it become errors. */
     void reply(@Nullable Throwable failure) {
-        shared.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
+        work.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
         roundTimer.endCommit(hasEffects, keyspace.now());
-        work.outbox().send(failure == null ? null : backend.errorsOf(failure));
+        work.outbox().send(failure == null ? null : backend.errorsOf(failure, work.failures()));
     }
 
     /** Releases the round's memory and clients, and returns whether another round is due. */
     boolean end(boolean hasFailed) {
-        shared.memory().release(heldBytes);
+        work.memory().release(heldBytes);
         turns.endRound();
         if (hasFailed) {
             chores.setDue(false);
@@ -177,6 +163,6 @@ final class Round {
     }
 
     boolean hasUnfinishedCommand() {
-        return shared.parking().testInline(undoLog::hasRecords);
+        return work.parking().testInline(undoLog::hasRecords);
     }
 }

@@ -7,13 +7,10 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.ClientSession;
-import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.node.Acl;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Tracking;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -33,20 +30,16 @@ import org.jspecify.annotations.Nullable;
  * and so does the transaction or script that it is part of.
  */
 final class Savepoints {
+    private final Workspace work;
     private final Keyspace keyspace;
     private final SpaceCheck space;
     private final DeferredReads reads;
-    private final Backend backend;
     private final UndoLog undoLog;
-    private final Outbox outbox;
     private final Acl acl;
     private final Tracking tracking;
-    private final Parking parking;
     private final CommandTimer timer;
     private final Tally tally;
     private final Executor recorder = this::record;
-    private final Statistics statistics;
-    private final Failures failures;
 
     Savepoints(
             Workspace work,
@@ -54,23 +47,16 @@ final class Savepoints {
             UndoLog undoLog,
             Acl acl,
             Tracking tracking,
-            Parking parking,
-            Tally tally,
-            Statistics statistics,
-            Failures failures) {
+            Tally tally) {
+        this.work = work;
         keyspace = work.keyspace();
-        backend = work.backend();
-        outbox = work.outbox();
         timer = work.timer();
-        space = new SpaceCheck(backend, evictor, keyspace);
-        reads = new DeferredReads(keyspace, outbox.replies(), failures);
+        space = new SpaceCheck(work.backend(), evictor, keyspace);
+        reads = new DeferredReads(keyspace, work.outbox().replies(), work.failures());
         this.undoLog = undoLog;
         this.acl = acl;
         this.tracking = tracking;
-        this.parking = parking;
         this.tally = tally;
-        this.statistics = statistics;
-        this.failures = failures;
     }
 
     /**
@@ -99,7 +85,7 @@ final class Savepoints {
             tally.discard();
             return miss;
         }
-        parking.readInline(() -> attempt(execution, call, seed, false));
+        work.parking().readInline(() -> attempt(execution, call, seed, false));
         return null;
     }
 
@@ -146,7 +132,7 @@ final class Savepoints {
             }
             reply.truncate(from);
             reply.error(e.reply());
-            tally.hold(() -> statistics.addError(e.reply()));
+            tally.hold(() -> work.statistics().addError(e.reply()));
         }
         if (miss != null) {
             throw miss;
@@ -167,12 +153,12 @@ final class Savepoints {
      *
      * @throws CacheMiss after undoing the work
      */
-    boolean runInternal(Runnable work) {
+    boolean runInternal(Runnable task) {
         Overlay overlay = keyspace.overlay();
         keyspace.markUses(false);
         overlay.begin();
         try {
-            work.run();
+            task.run();
             overlay.release();
             return true;
         } catch (RuntimeException | Error e) {
@@ -181,7 +167,7 @@ final class Savepoints {
             if (e instanceof CacheMiss miss) {
                 throw miss;
             }
-            failures.ofCommand(e);
+            work.failures().ofCommand(e);
             return false;
         }
     }
@@ -211,7 +197,8 @@ final class Savepoints {
             keyspace.markUses(space.evictor() != null && !execution.session().isNoTouch());
             reads.run(execution, call, seed);
             if (execution.session().tracker() != null) {
-                tracking.afterCommand(execution.client(), call, backend.isFollower(), outbox);
+                tracking.afterCommand(
+                        execution.client(), call, work.backend().isFollower(), work.outbox());
             }
             if (overlay.writes() != writes) {
                 space.afterWrites(command, execution.script(), overlay.bytes() - bytes);
@@ -242,9 +229,9 @@ final class Savepoints {
                 CacheOnly.suspend(() -> attempt(execution, call, seed, true));
                 return null;
             }
-            tally.hold(() -> statistics.add(command, CommandCounter.FAILED_CALLS, 1));
+            tally.hold(() -> work.statistics().add(command, CommandCounter.FAILED_CALLS, 1));
             count(execution, call, startNanos);
-            throw failures.ofCommand(e);
+            throw work.failures().ofCommand(e);
         }
         keyspace.countLookups(false);
         count(execution, call, startNanos);

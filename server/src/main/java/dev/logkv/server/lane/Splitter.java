@@ -32,20 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class Splitter implements Chore {
     private record Progress(int keys, List<Effects.Changes> deletions) {}
 
-    private final Scheduler lane;
+    private final Workspace work;
     private final Keyspace keyspace;
     private final LogKV store;
     private final Splitting shard;
-    private final Loaders loaders;
-    private final long stepBytesMax;
     private @Nullable Census census;
     private @Nullable CompletableFuture<Progress> loading;
 
-    Splitter(Workspace work, Splitting shard, Loaders loaders, long stepBytesMax) {
+    Splitter(Workspace work, Splitting shard) {
+        this.work = work;
         this.shard = shard;
-        this.loaders = loaders;
-        this.stepBytesMax = stepBytesMax;
-        lane = work.lane();
         keyspace = work.keyspace();
         store = Objects.requireNonNull(work.backend().store());
     }
@@ -54,12 +50,12 @@ final class Splitter implements Chore {
     @Override
     public boolean sweep(Dispatcher dispatcher) {
         if (shard.leftovers() == Leftovers.NONE && shard.wanted() == null) {
-            reset();
+            distrust();
         } else if (keyspace.overlay().bytes() == 0 && (loading == null || loading.isDone())) {
             CacheOnly.suspend(
                     () -> {
                         if (!dispatcher.runInternal(this::step)) {
-                            reset();
+                            distrust();
                         }
                     });
         }
@@ -69,12 +65,9 @@ final class Splitter implements Chore {
                 && keyspace.overlay().bytes() > 0;
     }
 
+    /** Starts over. */
     @Override
     public void distrust() {
-        reset();
-    }
-
-    private void reset() {
         if (census != null) {
             census.end(loading);
         }
@@ -103,13 +96,13 @@ final class Splitter implements Chore {
     private void count(SlotRange slots, Consumer<Database.Counts> onResult) {
         Census current = census;
         if (current == null || !current.slots().equals(slots)) {
-            reset();
+            distrust();
             census = new Census(keyspace, new Overlay(store, Long.MAX_VALUE), slots);
         } else if (!current.isComplete()) {
             load(() -> new Progress(current.advance(), List.of()));
         } else {
             Database.Counts counts = current.result();
-            reset();
+            distrust();
             if (counts != null) {
                 onResult.accept(counts);
             }
@@ -152,7 +145,8 @@ final class Splitter implements Chore {
     private Progress findDeletions(Keyspace own) {
         try {
             return new Progress(
-                    ForeignData.dropSome(own, stepBytesMax), own.overlay().drain().buckets());
+                    ForeignData.dropSome(own, work.roundBytesMax() / 2),
+                    own.overlay().drain().buckets());
         } finally {
             own.overlay().drain(); // closes its cursors after a failure
         }
@@ -170,10 +164,15 @@ final class Splitter implements Chore {
         return keyspace.fork().apply(overlay);
     }
 
-    private void load(Supplier<Progress> work) {
+    private void load(Supplier<Progress> step) {
         loading =
                 CompletableFuture.supplyAsync(
-                        work,
-                        task -> loaders.add(new Loaders.Load(List.of(task), lane::scheduleSweep)));
+                        step,
+                        task ->
+                                work.loaders()
+                                        .add(
+                                                new Loaders.Load(
+                                                        List.of(task),
+                                                        work.lane()::scheduleSweep)));
     }
 }

@@ -8,7 +8,6 @@ import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
@@ -28,6 +27,7 @@ final class Turns {
     /** A client with more requests yields to the others after this many. */
     private static final int TURN_COMMANDS_MAX = 64;
 
+    private final Workspace work;
     private final Owner lane;
     private final Overlay overlay;
     private final Outbox outbox;
@@ -35,7 +35,6 @@ final class Turns {
     private final Dispatcher dispatcher;
     private final Offload offload;
     private final Clients clients;
-    private final Failures failures;
     private final CommandTimer timer;
     private final RoundTimer roundTimer;
     private final long roundNanosMax;
@@ -54,20 +53,13 @@ final class Turns {
     /** Whether the round's offload is over. There is at most one, which bounds the hand-offs. */
     private boolean hasOffloaded;
 
-    Turns(
-            Workspace work,
-            Dispatcher dispatcher,
-            Offload offload,
-            Clients clients,
-            Failures failures,
-            RoundTimer roundTimer,
-            long roundBytesMax) {
+    Turns(Workspace work, Dispatcher dispatcher, Offload offload, RoundTimer roundTimer) {
+        this.work = work;
         this.dispatcher = dispatcher;
         this.offload = offload;
-        this.clients = clients;
-        this.failures = failures;
+        clients = work.clients();
         this.roundTimer = roundTimer;
-        this.roundBytesMax = roundBytesMax;
+        roundBytesMax = work.roundBytesMax();
         roundNanosMax = clients.limits().roundNanosMax();
         lane = work.lane();
         timer = work.timer();
@@ -222,7 +214,7 @@ final class Turns {
             client.wake();
         } catch (RuntimeException | Error e) {
             Shortage.rethrow(e);
-            client.disconnect(failures.ofCommand(e).reply());
+            client.disconnect(work.failures().ofCommand(e).reply());
         }
     }
 
@@ -298,7 +290,7 @@ final class Turns {
             }
         } catch (RuntimeException | Error e) {
             Shortage.rethrow(e);
-            client.disconnect(failures.ofCommand(e).reply());
+            client.disconnect(work.failures().ofCommand(e).reply());
         }
         return true;
     }

@@ -6,7 +6,6 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Layout;
-import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
@@ -45,11 +44,10 @@ final class UndoLog implements Spill {
     /** A commit also ends after the write with which it reaches this size. */
     private static final int PART_BYTES = 1 << 20;
 
+    private final Workspace work;
     private final Backend backend;
     private final @Nullable Evictor evictor;
     private final Overlay overlay;
-    private final Failures failures;
-    private final Statistics statistics;
     private long recordCount;
 
     /** The size of the records, which is about the disk space that undoing them takes. */
@@ -61,17 +59,11 @@ final class UndoLog implements Spill {
     private boolean needsRecovery = true;
     private @Nullable Throwable failure;
 
-    UndoLog(
-            Backend backend,
-            @Nullable Evictor evictor,
-            Overlay overlay,
-            Failures failures,
-            Statistics statistics) {
-        this.backend = backend;
+    UndoLog(Workspace work, @Nullable Evictor evictor) {
+        this.work = work;
         this.evictor = evictor;
-        this.overlay = overlay;
-        this.failures = failures;
-        this.statistics = statistics;
+        backend = work.backend();
+        overlay = work.keyspace().overlay();
     }
 
     /** Undoes any unfinished command, unless the lane follows. It may wait for the disk. */
@@ -237,7 +229,7 @@ final class UndoLog implements Spill {
             evictor.count(effects);
         }
         backend.committer().commitPart(effects);
-        statistics.reportProgress();
+        work.statistics().reportProgress();
     }
 
     private Overlay newState() {
@@ -266,7 +258,7 @@ final class UndoLog implements Spill {
         failure = Failures.unwrap(cause);
         return failure instanceof NotCommittedException
                 ? CommandException.abort("TRYAGAIN the command was not applied")
-                : failures.ofCommand(failure);
+                : work.failures().ofCommand(failure);
     }
 
     private LogKV store() {

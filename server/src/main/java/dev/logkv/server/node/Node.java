@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that all lanes of a server share. It exists for wiring: the server and the factory of
- * lanes take it apart, and give each class only what it uses.
+ * lanes take it apart, and pass on only what is used.
  *
  * @param loop the event loop, to which all of this is confined unless a method says otherwise
  * @param cluster null for a standalone server

@@ -234,8 +234,7 @@ public final class Lanes {
                 new ReplicaBackend(
                         replica,
                         Objects.requireNonNull(node.cluster()),
-                        Objects.requireNonNull(leaders),
-                        node.failures());
+                        Objects.requireNonNull(leaders));
         var lane = factory.create(backend, home, this::becameIdle);
         if (stopping) {
             lane.stop();

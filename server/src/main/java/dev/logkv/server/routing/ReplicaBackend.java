@@ -23,15 +23,13 @@ final class ReplicaBackend implements Backend {
     private final Replica replica;
     private final Cluster cluster;
     private final Leaders leaders;
-    private final Failures failures;
     private Replica.@Nullable Lead lead;
     private boolean attached = true;
 
-    ReplicaBackend(Replica replica, Cluster cluster, Leaders leaders, Failures failures) {
+    ReplicaBackend(Replica replica, Cluster cluster, Leaders leaders) {
         this.replica = replica;
         this.cluster = cluster;
         this.leaders = leaders;
-        this.failures = failures;
     }
 
     /** Makes all later rounds those of a follower, which do not call the replica. */
@@ -128,7 +126,7 @@ final class ReplicaBackend implements Backend {
     }
 
     @Override
-    public Function<Outbox.Dependence, String> errorsOf(Throwable failure) {
+    public Function<Outbox.Dependence, String> errorsOf(Throwable failure, Failures failures) {
         String reason =
                 Failures.unwrap(failure) instanceof NotCommittedException e
                         ? Text.utf8(String.valueOf(e.getMessage()))
