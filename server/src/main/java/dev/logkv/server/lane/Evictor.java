@@ -12,7 +12,6 @@ import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -210,12 +209,7 @@ final class Evictor implements Chore {
         var _ =
                 result.completeAsync(
                         () -> SpaceSurvey.take(store, own, search, isStarved),
-                        task ->
-                                work.loaders()
-                                        .add(
-                                                new Loaders.Load(
-                                                        List.of(task),
-                                                        () -> work.lane().whenOnLoop(end))));
+                        work.loaders().followedBy(() -> work.lane().whenOnLoop(end)));
         isSurveying = true;
         isChanged = false;
     }

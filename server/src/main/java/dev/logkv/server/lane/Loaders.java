@@ -119,6 +119,11 @@ final class Loaders {
         unsent.add(load);
     }
 
+    /** Returns an executor that adds each task as a load, whose end runs on the event loop. */
+    Executor followedBy(Runnable end) {
+        return task -> add(new Load(List.of(task), end));
+    }
+
     /** Starts the added loads, at the latest when the current batch has ended. */
     void flush() {
         if (unsent.isEmpty() || ending != null) {

@@ -17,6 +17,7 @@ import dev.logkv.server.storage.Overlay;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,14 +166,7 @@ final class Splitter implements Chore {
     }
 
     private void load(Supplier<Progress> step) {
-        loading =
-                CompletableFuture.supplyAsync(
-                        step,
-                        task ->
-                                work.loaders()
-                                        .add(
-                                                new Loaders.Load(
-                                                        List.of(task),
-                                                        work.lane()::scheduleSweep)));
+        Executor loader = work.loaders().followedBy(work.lane()::scheduleSweep);
+        loading = CompletableFuture.supplyAsync(step, loader);
     }
 }
