@@ -104,7 +104,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * files loses this lock. Reading a recycled segment then throws {@link LogKVException.Io} until
      * the next {@link #refresh}.
      *
-     * @param options only the memory budget, the event listener and the resources are used
+     * @param options only the memory budget, the event listener, the resources, the expiry clock
+     *     and verified reads are used
      * @throws LogKVException.Io if there is no store, or it cannot be read
      * @throws LogKVException.Corruption if the store is corrupt, as for {@link #open(Path)}
      */
@@ -530,7 +531,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * <p>It also erases: once the store is closed, none of its files contains a value that was
      * overwritten, deleted or expired before the call, unless a snapshot, a feed or a backup's hold
-     * has kept it. The guide lists what that does not reach, such as keys and backups.
+     * has kept it. The manual's page on disk space lists what that does not reach, such as keys and
+     * backups.
      *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call
      * does not wait for their data to be compacted. The store compacts automatically in the

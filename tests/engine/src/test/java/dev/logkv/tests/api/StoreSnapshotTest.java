@@ -15,6 +15,7 @@ import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -59,7 +60,9 @@ class StoreSnapshotTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
 
-    /** Runs when the store reads the clock, which every read does after it has started. */
+    /**
+     * Runs when the store reads the clock, which a read of an expiring entry does after its start.
+     */
     private Runnable inTheMiddle = () -> {};
 
     private LogKV open() {
@@ -92,7 +95,7 @@ class StoreSnapshotTest {
     @EnumSource
     void read_snapshotClosedMeanwhile_isRefused(Read read) {
         LogKV store = open();
-        store.put(KEY, KEY);
+        store.put(KEY, KEY, Duration.ofDays(1));
         Snapshot snapshot = store.snapshot();
         read.of(snapshot, store);
         inTheMiddle = snapshot::close;

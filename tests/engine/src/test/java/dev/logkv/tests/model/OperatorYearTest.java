@@ -23,7 +23,7 @@ class OperatorYearTest {
         Map<String, Integer> outcomes = new TreeMap<>();
         try (QuietLog _ = new QuietLog()) {
             Seeds.run(
-                    1,
+                    3,
                     Budget.startShare(1, 2),
                     seed ->
                             OperatorYear.run(seed, DAYS, seed % 2 != 0, false)

@@ -36,12 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
  * them. They must stay readable while a cursor, snapshot or point read uses them, and be deleted
  * afterwards.
  *
- * <p>A get reads the clock between finding a value and copying it. The test clock uses that call to
- * replace the tables in the middle of the get.
+ * <p>A get reads the clock between finding an expiring value and copying it. The test clock uses
+ * that call to replace the tables in the middle of the get.
  */
 class ReleasedTablesTest {
 
     private static final int KEYS = 1_000;
+    private static final Instant EXPIRY = Instant.ofEpochSecond(1_000_000);
     private static final List<byte[]> SOME = List.of(key(1), key(500), key(999));
 
     /** A generous timeout, reached only if a file is never deleted. */
@@ -93,7 +94,7 @@ class ReleasedTablesTest {
 
     @Test
     void get_whoseMemtableIsReplaced_keepsItUntilItEnds() {
-        store.put(key(7), StampedValue.of(key(7), 1, 100));
+        store.put(key(7), StampedValue.of(key(7), 1, 100), EXPIRY);
         Set<String> before = Set.of(store.stats().segments().getLast().file());
         clock.set(
                 () -> {
@@ -254,7 +255,7 @@ class ReleasedTablesTest {
         store.write(
                 batch -> {
                     for (int i = 0; i < KEYS; i++) {
-                        batch.put(key(i), StampedValue.of(key(i), version, 100));
+                        batch.put(key(i), StampedValue.of(key(i), version, 100), EXPIRY);
                     }
                 });
     }
