@@ -24,7 +24,7 @@ public record LocalBackend(LogKV store, Committer committer) implements Backend 
     /** There is only one offload. At the limit itself, the event loop gives the error. */
     @Override
     public long offloadBytesMax(Limits limits) {
-        return limits.commandBytesMax() - 1;
+        return limits.commandBytesMax() - 1L;
     }
 
     @Override

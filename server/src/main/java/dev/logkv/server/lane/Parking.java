@@ -52,7 +52,6 @@ final class Parking {
     private final CommandTable commands;
     private final Statistics statistics;
     private final Function<byte[], @Nullable Lane> laneOfKey;
-    private final int commandBytesMax;
     private final int readsMax;
 
     /** For each command, how many of its next misses are rehearsed at once. */
@@ -73,7 +72,6 @@ final class Parking {
             Function<byte[], @Nullable Lane> laneOfKey) {
         this.commands = commands;
         this.statistics = statistics;
-        this.commandBytesMax = commandBytesMax;
         this.laneOfKey = laneOfKey;
         loaders = new Loaders(loop, syncs ? 0 : YIELD_NANOS_MAX);
         readsMax = Math.min(commandBytesMax / 8 / READ_BYTES, READS_MAX);
