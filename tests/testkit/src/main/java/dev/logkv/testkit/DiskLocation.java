@@ -25,13 +25,19 @@ public final class DiskLocation implements StoreLocation {
     private static final Path MAPPINGS = Path.of("/proc/self/maps");
 
     private final Path root;
-    private final FileSystem fs = new DiskFileSystem();
+    private final FileSystem fs;
 
     /**
      * @param root the parent of the store's directory; deleted recursively on close
      */
     public DiskLocation(Path root) {
+        this(root, new DiskFileSystem());
+    }
+
+    /** Creates a location that is reached through a given file system. */
+    public DiskLocation(Path root, FileSystem fs) {
         this.root = root.toAbsolutePath();
+        this.fs = fs;
     }
 
     /** Returns the parent of the store's directory. */

@@ -1,6 +1,7 @@
 package dev.logkv.tests.crash;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.fs.LocalDisks;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
@@ -55,7 +56,8 @@ final class WorkloadWriter {
                 String[] words = line.split("\t");
                 CrashWorkload workload = CrashWorkloads.named(words[2], Long.parseLong(words[0]));
                 writer.print(BEGIN);
-                writer.write(workload, new DiskLocation(Path.of(words[1])));
+                writer.write(
+                        workload, new DiskLocation(Path.of(words[1]), LocalDisks.fileSystem()));
             }
         }
     }

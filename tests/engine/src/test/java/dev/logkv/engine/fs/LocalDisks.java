@@ -1,0 +1,20 @@
+package dev.logkv.engine.fs;
+
+import java.nio.file.Path;
+
+/** For tests in which a FUSE mount stands for a local disk. */
+public final class LocalDisks {
+
+    private LocalDisks() {}
+
+    /** Returns the real file system, on which a store keeps no lease whatever the mount's type. */
+    public static FileSystem fileSystem() {
+        return new DiskFileSystem(
+                new Mounts() {
+                    @Override
+                    boolean isLocal(Path directory) {
+                        return true;
+                    }
+                });
+    }
+}
