@@ -169,6 +169,7 @@ final class BlockSearch {
                 break;
             }
             blocks++;
+            at += IndexLayout.DESCRIPTOR_BYTES;
         }
         descriptorsEndWithFile = at > file.byteSize() - IndexLayout.DESCRIPTOR_BYTES;
         return blocks;
