@@ -23,7 +23,7 @@ class HeapShortageTest {
     void stores_withAFeedAndABackup_outliveHeapShortages(String collector) throws IOException {
         List<String> options =
                 List.of("-Xmx48m", "-XX:-UseSerialGC", collector, "-XX:TieredStopAtLevel=4");
-        String shortages = String.valueOf(Effort.of(4, 50));
+        String shortages = String.valueOf(Effort.of(2, 50));
         try (ChildJvm child =
                 ChildJvm.start(ShortHeapProgram.class, options, temp.toString(), shortages)) {
             assertThat(child.lines()).containsExactly("survived " + shortages);

@@ -34,7 +34,7 @@ final class ShortHeapProgram {
 
     private static final int STORES = 20;
     private static final int WRITERS = 4;
-    private static final long SHORTAGE_NANOS = 600_000_000;
+    private static final long SHORTAGE_NANOS = 1_500_000_000;
     private static final long PATIENCE_NANOS = 90_000_000_000L;
     private static final byte[] COUNTER = {-1};
 
@@ -47,6 +47,10 @@ final class ShortHeapProgram {
 
     @SuppressWarnings("UnusedVariable") // keeps the heap full
     private static volatile Object @Nullable [] ballast;
+
+    // For the report, since an OutOfMemoryError has no stack trace after the first few.
+    private static int shortagesEnded;
+    private static String phase = "the start";
 
     private final List<LogKV> stores = new ArrayList<>();
 
@@ -67,6 +71,7 @@ final class ShortHeapProgram {
             System.out.println("survived " + arguments[1]);
         } catch (Throwable t) {
             ballast = null;
+            System.out.println("failed after " + shortagesEnded + " shortages, in " + phase);
             t.printStackTrace(System.out);
         }
         Reference.reachabilityFence(logger);
@@ -87,19 +92,25 @@ final class ShortHeapProgram {
             threads.add(repeat(() -> writeToEach(first)));
         }
         for (int i = 0; i < shortages; i++) {
+            phase = "the wait for progress";
             awaitProgress(backup);
+            phase = "a shortage";
             fillHeap();
+            shortagesEnded++;
         }
+        phase = "the last wait for progress";
         awaitProgress(backup);
         isOver = true;
         for (Thread thread : threads) {
             thread.join();
         }
+        phase = "closing";
         for (LogKV store : stores) {
             store.compact();
             store.close();
         }
         backup.close();
+        phase = "the checks";
         backups.restore(directory.resolve("restored"));
         check(directory.resolve("restored"), written.get(0));
         for (int i = 0; i < STORES; i++) {
@@ -188,8 +199,11 @@ final class ShortHeapProgram {
             try {
                 ballast = new Object[] {ballast, new byte[bytes]};
             } catch (OutOfMemoryError full) {
-                if (bytes == 0) {
+                // Not only at 0: with a full collection for each piece, that may take a minute.
+                if (bytes <= 1 << 12) {
                     end = Math.min(end, System.nanoTime() + SHORTAGE_NANOS);
+                }
+                if (bytes == 0) {
                     LockSupport.parkNanos(20_000_000);
                 }
                 bytes /= 64;
