@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ public final class BucketView {
 
     /** The order of the writes is kept up for at least this many changes that no scan needs. */
     private static final int UNUSED_CHANGES_MIN = 1024;
+
+    /** Bounds the memory of {@link #getShared}, which no command accounts for. */
+    private static final int SHARED_BYTES_MAX = 256 << 10;
 
     private final Overlay overlay;
     private final String name;
@@ -62,10 +66,15 @@ public final class BucketView {
     /** Null until a nested command reads. */
     private @Nullable ReadCache recentReads;
 
-    /** The range of the latest {@link #deleteFirst}, and how many keys it has lost in a row. */
+    /** The range of the latest {@link #countPops}, and how many keys it has lost in a row. */
     private @Nullable Range queue;
 
     private long poppedCount;
+
+    /** The stored values that {@link #getShared} has read. */
+    private final Map<Bytes, byte[]> sharedReads = new HashMap<>();
+
+    private long sharedBytes;
 
     /** The time at which stored entries must be live, or null if the store's clock decides. */
     private @Nullable Instant liveAt;
@@ -168,6 +177,31 @@ public final class BucketView {
         return value == null ? -1 : Math.max(length[0], value.length);
     }
 
+    /**
+     * Like {@link #get}, for an entry of a reserved bucket that many commands of a round read, such
+     * as a tree's node. They share one read of the store.
+     */
+    public byte @Nullable [] getShared(byte[] key) {
+        var mapKey = new Bytes(key);
+        Write pending = writes.get(mapKey);
+        if (pending != null) {
+            overlay.countAccess();
+            return pending.value();
+        }
+        if (deletedRange(key) != null) {
+            return null;
+        }
+        byte[] value = sharedReads.get(mapKey);
+        if (value == null) {
+            value = readStored(key, overlay.budget()::copy);
+            if (value != null && sharedBytes < SHARED_BYTES_MAX) {
+                sharedReads.put(mapKey, value);
+                sharedBytes += (long) Write.OVERHEAD_BYTES + value.length;
+            }
+        }
+        return value;
+    }
+
     /** Returns whether the bucket is stored, or will be created by this round. */
     public boolean exists() {
         return stored != null || hasChanges();
@@ -203,15 +237,20 @@ public final class BucketView {
      * range in a round become a single range tombstone, which the store need not sort or step over.
      */
     public void deleteFirst(Range range, List<byte[]> keys) {
-        poppedCount = (range.equals(queue) ? poppedCount : 0) + keys.size();
-        queue = range;
-        if (poppedCount <= POINT_DELETES_MAX || keys.isEmpty()) {
+        if (countPops(range, keys.size()) <= POINT_DELETES_MAX || keys.isEmpty()) {
             keys.forEach(this::delete);
         } else if (range.isReversed()) {
             deleteRange(Range.of(keys.getLast(), range.to()));
         } else {
             deleteRange(Range.of(range.from(), range.after(keys.getLast()).from()));
         }
+    }
+
+    /** Counts keys that leave the start of a range, and returns how many have done so in a row. */
+    public long countPops(Range range, long count) {
+        poppedCount = (range.equals(queue) ? poppedCount : 0) + count;
+        queue = range;
+        return poppedCount;
     }
 
     public void deleteRange(Range range) {
@@ -315,6 +354,8 @@ public final class BucketView {
     void forgetReads() {
         park(null);
         gaps.clear();
+        sharedReads.clear();
+        sharedBytes = 0;
         recentReads = null;
     }
 

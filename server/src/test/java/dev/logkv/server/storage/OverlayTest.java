@@ -121,6 +121,27 @@ class OverlayTest {
     }
 
     @Test
+    void getShared_readsTheStoreOncePerRound_andSeesPendingChanges() {
+        byte[] key = {1};
+        store.bucket("b").put(key, new byte[] {2});
+        BucketView view = overlay.bucket("b");
+        overlay.budget().limitReads(2);
+        assertThat(view.getShared(key)).containsExactly(2);
+
+        overlay.begin();
+        view.put(key, new byte[] {3});
+        assertThat(view.getShared(key)).containsExactly(3);
+        view.deleteRange(Range.all());
+        assertThat(view.getShared(key)).isNull();
+        overlay.rollBack();
+        assertThat(view.getShared(key)).containsExactly(2);
+
+        overlay.drain();
+        store.bucket("b").put(key, new byte[] {4});
+        assertThat(overlay.bucket("b").getShared(key)).containsExactly(4);
+    }
+
+    @Test
     void get_inANestedCommand_readsTheStoreOncePerRound() {
         byte[] key = {1};
         store.bucket("b").put(key, new byte[] {1, 2, 3});
