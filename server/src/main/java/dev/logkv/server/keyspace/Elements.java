@@ -35,6 +35,11 @@ public final class Elements {
         return bucket.valueLength(Bytes.concat(prefix, key));
     }
 
+    /** See {@link BucketView#getShared}. */
+    public byte @Nullable [] getShared(byte[] key) {
+        return bucket.getShared(Bytes.concat(prefix, key));
+    }
+
     public void put(byte[] key, byte[] value) {
         bucket.put(Bytes.concat(prefix, key), value);
     }
@@ -49,6 +54,16 @@ public final class Elements {
         keys.forEach(key -> absoluteKeys.add(Bytes.concat(prefix, key)));
         Range all = Range.prefix(prefix);
         bucket.deleteFirst(highest ? all.reversed() : all, absoluteKeys);
+    }
+
+    /** Counts keys that leave its low end, and returns how many have done so in a row. */
+    public long countPops(long count) {
+        return bucket.countPops(Range.prefix(prefix), count);
+    }
+
+    /** Deletes a range that is known to have many keys, without reading it. */
+    public void deleteLargeRange(Range range) {
+        bucket.deleteRange(absolute(range));
     }
 
     /** Deletes a range, in a time that does not depend on its size. */

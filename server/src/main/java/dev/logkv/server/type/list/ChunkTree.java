@@ -112,7 +112,7 @@ final class ChunkTree {
     /** Returns the links that replace one, or null if nothing below it has changed. */
     private @Nullable List<Link> walk(ChunkWalk walk, long start, Link link, int level) {
         if (level == 0) {
-            Chunk chunk = Chunk.stored((int) link.count(), link.length(), () -> read(link));
+            Chunk chunk = Chunk.stored((int) link.count(), link.length(), () -> readChunk(link));
             List<Chunk> chunks = walk.visit(start, chunk);
             return chunks == null ? null : putChunks(chunks, link, chunk);
         }
@@ -221,12 +221,15 @@ final class ChunkTree {
     }
 
     private EncodedNode readNode(Link link) {
-        return new EncodedNode(read(link));
+        return new EncodedNode(linked(item.elements().getShared(key(link.number()))));
     }
 
-    private byte[] read(Link link) {
-        return Objects.requireNonNull(
-                item.elements().get(key(link.number())), "a list links to a missing entry");
+    private byte[] readChunk(Link link) {
+        return linked(item.elements().get(key(link.number())));
+    }
+
+    private static byte[] linked(byte @Nullable [] entry) {
+        return Objects.requireNonNull(entry, "a list links to a missing entry");
     }
 
     private void drop(Link link) {
@@ -255,7 +258,7 @@ final class ChunkTree {
 
     private void delete(long from, long to) {
         if (to - from > POINT_DELETES_MAX) {
-            item.elements().deleteRange(Range.of(key(from), key(to)));
+            item.elements().deleteLargeRange(Range.of(key(from), key(to)));
         } else {
             for (long number = from; number < to; number++) {
                 item.elements().delete(key(number));

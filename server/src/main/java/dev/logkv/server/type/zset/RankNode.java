@@ -26,12 +26,12 @@ final class RankNode {
     record Link(byte[] start, long count, long child) {}
 
     private final byte[] bytes;
-    private final ByteBuffer source;
 
-    // The current link, which ends at the source's position.
+    // The current link, which ends at the position.
     private int index = -1;
     private int linkOffset;
     private int countOffset;
+    private int position;
     private long count;
     private long child;
     private long countBefore;
@@ -39,7 +39,6 @@ final class RankNode {
     /** Starts at the first link, which must exist. */
     RankNode(byte[] bytes) {
         this.bytes = bytes;
-        source = ByteBuffer.wrap(bytes);
         advance();
     }
 
@@ -65,14 +64,7 @@ final class RankNode {
 
     /** Moves forward to the link whose range has a key. */
     RankNode seek(byte[] key) {
-        while (source.hasRemaining()) {
-            int next = source.position();
-            int length = (int) Varints.get(source);
-            int from = source.position();
-            source.position(next);
-            if (Arrays.compareUnsigned(bytes, from, from + length, key, 0, key.length) > 0) {
-                break;
-            }
+        while (position < bytes.length && startsAtOrBefore(position, key)) {
             advance();
         }
         return this;
@@ -84,6 +76,14 @@ final class RankNode {
             advance();
         }
         return this;
+    }
+
+    /** Moves to the last link, and returns the number of links. */
+    int countLinks() {
+        while (position < bytes.length) {
+            advance();
+        }
+        return index + 1;
     }
 
     int index() {
@@ -115,43 +115,78 @@ final class RankNode {
 
     /** Returns the exclusive end of the link's range, given that of the node. */
     byte @Nullable [] end(byte @Nullable [] ofNode) {
-        return source.hasRemaining() ? startAt(source.position()) : ofNode;
+        return position < bytes.length ? startAt(position) : ofNode;
     }
 
     /** Returns the node with a changed link, or without the link if its count is 0. */
     byte[] with(long newCount, long newChild) {
-        return newCount == 0
-                ? splice(linkOffset, Bytes.EMPTY)
-                : splice(countOffset, Varints.encode(newCount, newChild));
+        if (newCount == 0) {
+            return splice(linkOffset, 0).array();
+        }
+        ByteBuffer node = splice(countOffset, Varints.length(newCount) + Varints.length(newChild));
+        Varints.put(node, newCount);
+        Varints.put(node, newChild);
+        return node.array();
     }
 
     /** Returns the node with a new link, which takes the end of the current one's range. */
     byte[] dividedBy(Link upper) {
-        return splice(
-                countOffset,
-                Bytes.concat(Varints.encode(count - upper.count(), child), encode(List.of(upper))));
+        byte[] both =
+                Bytes.concat(Varints.encode(count - upper.count(), child), encode(List.of(upper)));
+        return splice(countOffset, both.length).put(both).array();
     }
 
     private void advance() {
         index++;
         countBefore += count;
-        linkOffset = source.position();
-        int length = (int) Varints.get(source);
-        countOffset = source.position() + length;
-        count = Varints.get(source.position(countOffset));
-        child = Varints.get(source);
+        linkOffset = position;
+        int length = (int) nextVarint();
+        countOffset = position + length;
+        position = countOffset;
+        count = nextVarint();
+        child = nextVarint();
+    }
+
+    /**
+     * Compares the start of the link at an offset. Starts are short, so a plain loop is fastest.
+     */
+    private boolean startsAtOrBefore(int offset, byte[] key) {
+        int length = lengthAt(offset);
+        int from = offset + Varints.length(length);
+        for (int i = 0; i < length && i < key.length; i++) {
+            if (bytes[from + i] != key[i]) {
+                return Byte.compareUnsigned(bytes[from + i], key[i]) < 0;
+            }
+        }
+        return length <= key.length;
     }
 
     private byte[] startAt(int offset) {
-        return Varints.getPrefixed(ByteBuffer.wrap(bytes).position(offset));
+        int length = lengthAt(offset);
+        int from = offset + Varints.length(length);
+        return Arrays.copyOfRange(bytes, from, from + length);
     }
 
-    /** Replaces the bytes from an offset to the end of the link. */
-    private byte[] splice(int from, byte[] replacement) {
-        return ByteBuffer.allocate(from + replacement.length + source.remaining())
-                .put(bytes, 0, from)
-                .put(replacement)
-                .put(bytes, source.position(), source.remaining())
-                .array();
+    /** A key of the index has fewer than 2^14 bytes, so its length takes at most two. */
+    private int lengthAt(int offset) {
+        int first = bytes[offset];
+        return first >= 0 ? first : (first & 0x7f) | bytes[offset + 1] << 7;
+    }
+
+    private long nextVarint() {
+        long value = 0;
+        int shift = 0;
+        for (; bytes[position] < 0; shift += 7) {
+            value |= (bytes[position++] & 0x7fL) << shift;
+        }
+        return value | (long) bytes[position++] << shift;
+    }
+
+    /** Returns a copy, positioned at a gap in place of the link's bytes from an offset on. */
+    private ByteBuffer splice(int from, int gapBytes) {
+        int rest = bytes.length - position;
+        byte[] copy = Arrays.copyOf(bytes, from + gapBytes + rest);
+        System.arraycopy(bytes, position, copy, from + gapBytes, rest);
+        return ByteBuffer.wrap(copy).position(from);
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.server.type.zset;
 
 import dev.logkv.Range;
+import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.storage.Bytes;
@@ -39,11 +40,13 @@ final class RankTree {
     private static final int LISTED_KEYS_MAX = 48;
 
     private final Item item;
+    private final Elements elements;
     private long serial;
     private byte[] root;
 
     RankTree(Item item) {
         this.item = item;
+        elements = item.elements();
         if (exists(item)) {
             ByteBuffer body = ByteBuffer.wrap(item.body());
             serial = Varints.get(body);
@@ -178,11 +181,11 @@ final class RankTree {
             return null;
         }
         byte[] divided = node.dividedBy(upper);
-        List<Link> links = RankNode.decode(divided);
-        if (links.size() <= LINKS_MAX) {
+        if (new RankNode(divided).countLinks() <= LINKS_MAX) {
             writer.accept(divided);
             return null;
         }
+        List<Link> links = RankNode.decode(divided);
         // Leaves are mostly divided in key order, so the part that they have passed stays full.
         int kept = Math.clamp(node.index(), LINKS_MAX / 4, 3 * LINKS_MAX / 4);
         Link added = add(links.subList(kept, links.size()));
@@ -203,15 +206,19 @@ final class RankTree {
         item.setBody(node.length == 0 ? node : Bytes.concat(Varints.encode(serial), node));
     }
 
+    /** Reads a node, which the commands of a round have in common, or a list. */
     private byte[] read(long number) {
-        return Objects.requireNonNull(item.elements().get(key(number)), "a rank tree lacks a node");
+        byte[] key = key(number);
+        return Objects.requireNonNull(
+                number % 2 == 0 ? elements.get(key) : elements.getShared(key),
+                "a rank tree lacks a node");
     }
 
     private void write(long number, byte[] node) {
         if (node.length == 0) {
-            item.elements().delete(key(number));
+            elements.delete(key(number));
         } else {
-            item.elements().put(key(number), node);
+            elements.put(key(number), node);
         }
     }
 
