@@ -1,9 +1,12 @@
 package dev.logkv.server.type.stream;
 
+import dev.logkv.Range;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 
 /**
  * Counts the entries of a stream by <i>nodes</i>, which are runs of consecutive entries. A trim can
@@ -24,6 +27,8 @@ final class StreamNodes {
     record Node(StreamId end, long entries) {}
 
     static final int ENCODED_BYTES_MAX = 3 * StreamId.BYTES + 5 * Varints.BYTES_MAX;
+
+    private static final Range STORED = Range.prefix(StreamKeys.NODE);
 
     private final Item item;
 
@@ -130,18 +135,32 @@ final class StreamNodes {
     /** Drops the oldest nodes until the selector refuses one. The caller deletes their entries. */
     void dropWhile(Selector selector) {
         if (closed > 0 && selector.drops(headEntries, headEnd) && --closed > 0) {
-            StreamId first = headEnd.next();
-            try (Scan scan = scanFrom(first)) {
-                do {
-                    Node node = next(scan);
-                    headEnd = node.end();
-                    headEntries = node.entries();
-                } while (selector.drops(headEntries, headEnd) && --closed > 0);
-            }
-            item.elements().deleteRange(StreamId.range(StreamKeys.NODE, first, headEnd));
+            advanceHead(selector);
         }
         if (closed == 0 && tailEntries > 0 && selector.drops(tailEntries, tailEnd)) {
             tailEntries = 0;
+        }
+    }
+
+    /** Takes stored nodes as the head until the selector refuses one, and deletes them. */
+    private void advanceHead(Selector selector) {
+        var taken = new ArrayList<byte[]>();
+        // It starts where the last such scan has ended, so the trims of a round share a cursor.
+        try (Scan scan = item.elements().scan(STORED.after(headEnd.key(StreamKeys.NODE)))) {
+            do {
+                Node node = next(scan);
+                headEnd = node.end();
+                headEntries = node.entries();
+                if (taken.size() <= BucketView.POINT_DELETES_MAX) {
+                    taken.add(scan.key());
+                }
+            } while (selector.drops(headEntries, headEnd) && --closed > 0);
+        }
+        if (taken.size() <= BucketView.POINT_DELETES_MAX) {
+            taken.forEach(item.elements()::delete);
+        } else {
+            item.elements()
+                    .deleteLargeRange(StreamId.range(StreamKeys.NODE, StreamId.MIN, headEnd));
         }
     }
 
@@ -151,13 +170,9 @@ final class StreamNodes {
 
     /** Returns the stored node of an entry. */
     private Node find(StreamId id) {
-        try (Scan scan = scanFrom(id)) {
+        try (Scan scan = item.elements().scan(StreamId.range(StreamKeys.NODE, id, StreamId.MAX))) {
             return next(scan);
         }
-    }
-
-    private Scan scanFrom(StreamId id) {
-        return item.elements().scan(StreamId.range(StreamKeys.NODE, id, StreamId.MAX));
     }
 
     private static Node next(Scan scan) {

@@ -23,10 +23,11 @@ public final class StreamValue {
     static final long UNKNOWN = -1;
 
     /**
-     * A trim of more entries writes a range tombstone. A capped stream trims all the time, and
-     * would pile up such tombstones for every read to search.
+     * A round that drops nodes with more entries writes a range tombstone. This is a full node by
+     * default, since many slow capped streams would pile up such tombstones for all reads to
+     * search.
      */
-    private static final int POINT_DELETES_MAX = 1000;
+    private static final int POINT_DELETES_MAX = 100;
 
     private static final int BODY_BYTES_MAX =
             3 * StreamId.BYTES + 3 * Varints.BYTES_MAX + StreamNodes.ENCODED_BYTES_MAX;
@@ -260,14 +261,18 @@ public final class StreamValue {
                     }
                     return drops;
                 });
-        if (length() == before && trim.isApproximate()) {
-            return;
+        boolean isFirstKnown = length() == before;
+        if (!isFirstKnown && item.elements().countPops(before - length()) > POINT_DELETES_MAX) {
+            // It contains the stream's earlier range tombstones, which reads then need not check.
+            item.elements()
+                    .deleteLargeRange(StreamId.range(StreamKeys.ENTRY, StreamId.MIN, dropped[0]));
+            firstId = length() == 0 ? StreamId.MIN : dropped[0].next();
+            // The ids of a busy stream are mostly consecutive, which spares a seek.
+            isFirstKnown = length() == 0 || contains(firstId);
         }
-        if (before - length() > POINT_DELETES_MAX) {
-            item.elements().deleteRange(StreamId.range(StreamKeys.ENTRY, firstId, dropped[0]));
-            firstId = dropped[0];
+        if (!isFirstKnown || !trim.isApproximate()) {
+            firstId = trimEntries(trim, dropped[0]);
         }
-        firstId = trimEntries(trim, dropped[0]);
     }
 
     /**
@@ -308,7 +313,8 @@ public final class StreamValue {
      * them. Returns the new first id.
      */
     private StreamId trimEntries(StreamTrim trim, StreamId droppedEnd) {
-        try (Scan scan = scan(firstId, lastId, false)) {
+        // With a bound that no XADD moves, the trims of a round share a cursor.
+        try (Scan scan = scan(firstId, StreamId.MAX, false)) {
             while (scan.next()) {
                 byte[] key = scan.key();
                 StreamId id = StreamId.ofKey(key);
