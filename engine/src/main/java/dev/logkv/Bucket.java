@@ -132,6 +132,15 @@ public interface Bucket {
     List<byte @Nullable []> getAll(List<byte[]> keys);
 
     /**
+     * Like {@link #getAll}, but never waits for the disk, and copies only short values. An event
+     * loop can thus look up the keys of many requests together, and pass those that are on disk to
+     * other threads. The result has one element for each key, in the order of {@code keys}.
+     */
+    default List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
+        return Peeks.oneByOne(keys, valueBytesMax, this::get);
+    }
+
+    /**
      * Applies a function to a value without copying it (a zero-copy read). The call allocates only
      * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. A value in
      * a compressed block is decompressed to the heap first.

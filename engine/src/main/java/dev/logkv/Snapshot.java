@@ -29,6 +29,11 @@ public interface Snapshot extends AutoCloseable {
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
 
+    /** Looks up several keys without waiting for the disk; see {@link Bucket#peekAll}. */
+    default List<Peek> peekAll(Bucket bucket, List<byte[]> keys, int valueBytesMax) {
+        return Peeks.oneByOne(keys, valueBytesMax, key -> get(bucket, key));
+    }
+
     /** Reads a value without copying it; see {@link Bucket#read(byte[], Function)}. */
     <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader);

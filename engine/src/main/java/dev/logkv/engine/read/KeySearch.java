@@ -1,7 +1,6 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletions;
@@ -12,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The search for one key in the memtables and sorted runs of a view, newest first. {@link #find}
- * takes all its steps; {@link MultiGet} takes the same steps for many keys. Not thread-safe.
+ * takes all its steps; {@link StagedSearches} takes the same steps for many keys. The steps take
+ * the key as parameters, because an object with them would double what a get allocates beside its
+ * value.
  *
  * <p>The search stops at the first memtable or run with a visible version of the key, because all
  * its versions are newer than those in later sources. The key is absent if a range deletion in a
@@ -20,55 +21,64 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySearch {
 
-    final long hash;
-    private final long prefix;
-    private final int bucket;
-    private final byte[] key;
-    private final long sequence;
-    private final boolean verifies;
-    private final Operation operation = new Operation();
-    private boolean isFound;
+    /** A step's result: the key is absent from this source, and the next one decides. */
+    static final int OPEN = 0;
+
+    /** The step has positioned the operation at the key's newest visible version. */
+    static final int FOUND = 1;
+
+    /** A range deletion covers the key. */
+    static final int COVERED = 2;
+
+    private KeySearch() {}
 
     /**
+     * Returns the newest visible operation on a key, or null where there is none.
+     *
      * @param verifies whether to verify the bytes that are used, even if they were verified earlier
      */
-    KeySearch(long hashSeed, int bucket, byte[] key, long sequence, boolean verifies) {
-        this.hash = KeyHash.of(hashSeed, bucket, key);
-        this.prefix = Keys.prefix(key);
-        this.bucket = bucket;
-        this.key = key;
-        this.sequence = sequence;
-        this.verifies = verifies;
-    }
-
-    /** Returns the newest visible operation on the key, or null where there is none. */
-    @Nullable Operation find(View view) {
-        for (int i = 0; i < view.memtables.length; i++) {
-            if (endsInMemtable(view, i)) {
-                return result();
-            }
+    static @Nullable Operation find(
+            View view, long hash, int bucket, byte[] key, long sequence, boolean verifies) {
+        var operation = new Operation();
+        int result = OPEN;
+        for (int i = 0; i < view.memtables.length && result == OPEN; i++) {
+            result = inMemtable(view, i, hash, bucket, key, sequence, verifies, operation);
         }
+        long prefix = Keys.prefix(key);
         TableRun[] runs = view.runs;
-        for (TableRun run : runs) {
-            Table table = tableIn(run);
-            if (table != null
-                    && endsIn(table, PointLookup.UNPROBED, run == runs[runs.length - 1])) {
-                return result();
+        for (int i = 0; i < runs.length && result == OPEN; i++) {
+            Table table = runs[i].tableFor(bucket, key, prefix);
+            if (table != null) {
+                boolean isLast = i == runs.length - 1;
+                result =
+                        inTable(
+                                table,
+                                PointLookup.UNPROBED,
+                                isLast,
+                                hash,
+                                bucket,
+                                key,
+                                sequence,
+                                verifies,
+                                operation);
             }
         }
-        return null;
+        return result == FOUND ? operation : null;
     }
 
-    /** Returns what {@link #find} does, after the last step. */
-    @Nullable Operation result() {
-        return isFound ? operation : null;
-    }
-
-    /** Searches a memtable, and returns whether that ends the search. */
-    boolean endsInMemtable(View view, int index) {
+    /** Searches one of a view's memtables. */
+    static int inMemtable(
+            View view,
+            int index,
+            long hash,
+            int bucket,
+            byte[] key,
+            long sequence,
+            boolean verifies,
+            Operation operation) {
         Memtable memtable = view.memtables[index];
         if (memtable.entries() == 0) {
-            return false; // its segment is new
+            return OPEN; // its segment is new
         }
         long written =
                 memtable.findSequence(hash, bucket, key, sequence, view.verifier(index, verifies));
@@ -76,27 +86,31 @@ final class KeySearch {
         if (memtable.hasRangeDeletions()
                 && memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)
                         > newerThan) {
-            return true;
+            return COVERED;
         }
-        isFound = written >= 0;
-        if (isFound) {
-            memtable.operation(written, operation);
+        if (written < 0) {
+            return OPEN;
         }
-        return isFound;
-    }
-
-    /** Returns the only table of a run that can hold the key, or null. */
-    @Nullable Table tableIn(TableRun run) {
-        return run.tableFor(bucket, key, prefix);
+        memtable.operation(written, operation);
+        return FOUND;
     }
 
     /**
-     * Searches a table, and returns whether that ends the search.
+     * Searches a table.
      *
      * @param place see {@link PointLookup#find}
      * @param isLast whether the table is in the oldest run
      */
-    boolean endsIn(Table table, long place, boolean isLast) {
+    static int inTable(
+            Table table,
+            long place,
+            boolean isLast,
+            long hash,
+            int bucket,
+            byte[] key,
+            long sequence,
+            boolean verifies,
+            Operation operation) {
         try {
             long covering =
                     table.hasRangeDeletions()
@@ -107,12 +121,13 @@ final class KeySearch {
                     isLast && lookup.isMemoryScarce()
                             ? lookup.findLast(hash, bucket, key, sequence, operation)
                             : lookup.find(hash, place, bucket, key, sequence, operation);
-            boolean isCovered = covering != RangeDeletions.NOT_COVERED && written < covering;
-            isFound = written != Table.ABSENT && !isCovered;
-            return isFound || isCovered;
+            if (covering != RangeDeletions.NOT_COVERED && written < covering) {
+                return COVERED;
+            }
+            return written == Table.ABSENT ? OPEN : FOUND;
         } catch (LogKVException.Corruption cause) {
             TableRun.rethrowIfWithin(table, bucket, key, cause);
-            return false;
+            return OPEN;
         }
     }
 }

@@ -1,17 +1,19 @@
 package dev.logkv.engine.read;
 
-import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Touches;
-import dev.logkv.engine.table.PointLookup;
-import dev.logkv.engine.table.Table;
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.entry.Operation;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs several {@link KeySearch}es so that their cache misses overlap. A search waits for memory
- * two or three times in each source. Here all keys visit a source together, and what they will read
- * there is prefetched first. Each stage is a tight loop of its own, because the processor looks
- * only a few hundred instructions ahead for the next load. Not thread-safe.
+ * Looks up many keys in one view, a batch at a time, so that their waits overlap. Each pass over a
+ * batch tries its remaining keys without waiting for the disk, and the caller then loads all that
+ * they have missed in parallel. Not thread-safe.
  */
 final class MultiGet {
 
@@ -20,107 +22,102 @@ final class MultiGet {
      */
     static final int KEYS = 64;
 
+    /** Enough for an index, a locator, a block and a large value. The rest is read serially. */
+    private static final int PASSES = 4;
+
+    /** Takes the result for one key. If it throws {@link CacheMiss}, the key is tried again. */
+    interface Receiver {
+        /** The operation is null unless the key is live. */
+        void found(int index, @Nullable Operation operation, View view);
+    }
+
+    private final View view;
+    private final List<byte[]> keys;
+    private final long hashSeed;
+    private final int bucket;
+    private final long sequence;
+    private final long nowMillis;
     private final boolean verifies;
+    private final boolean isMemoryScarce;
+    private final Receiver receiver;
 
-    /** The first {@link #count} are the searches that have not ended. */
-    private final KeySearch[] left;
+    // The current batch: its first key, the keys that have no result yet, and their misses.
+    private int from;
+    private final BitSet left = new BitSet(KEYS);
+    private final List<CacheMiss> misses = new ArrayList<>();
 
-    private int count;
-
-    // For each of those, in the current source.
-    private final long[] hashes;
-    private final @Nullable Table[] tables;
-    private final long[] places;
-    private final Touches touches;
-
-    MultiGet(KeySearch[] searches, boolean verifies) {
+    MultiGet(
+            View view,
+            List<byte[]> keys,
+            long hashSeed,
+            int bucket,
+            long sequence,
+            long nowMillis,
+            boolean verifies,
+            boolean isMemoryScarce,
+            Receiver receiver) {
+        this.view = view;
+        this.keys = new ArrayList<>(keys);
+        this.hashSeed = hashSeed;
+        this.bucket = bucket;
+        this.sequence = sequence;
+        this.nowMillis = nowMillis;
         this.verifies = verifies;
-        this.left = searches.clone();
-        this.count = searches.length;
-        this.hashes = new long[count];
-        this.tables = new Table[count];
-        this.places = new long[count];
-        this.touches = new Touches(count);
+        this.isMemoryScarce = isMemoryScarce;
+        this.receiver = receiver;
     }
 
-    /** Takes all steps of the searches. */
-    void run(View view) {
-        for (int i = 0; i < view.memtables.length; i++) {
-            if (view.memtables[i].entries() > 0) {
-                searchMemtable(view, i);
+    /**
+     * Passes the results to the receiver.
+     *
+     * @param loader loads the misses of a pass, or returns false to leave their keys without a
+     *     result
+     */
+    void run(Predicate<List<CacheMiss>> loader) {
+        for (from = 0; from < keys.size(); from += KEYS) {
+            left.clear();
+            left.set(0, Math.min(KEYS, keys.size() - from));
+            // Where memory is scarce, a prefetch of the processor would be a page fault.
+            CacheOnly.run(isMemoryScarce ? this::searchEach : this::searchInStages);
+            for (int pass = 1; !left.isEmpty() && loader.test(misses); pass++) {
+                if (pass < PASSES) {
+                    CacheOnly.run(this::searchEach);
+                } else {
+                    searchEach();
+                }
             }
-        }
-        for (int i = 0; i < view.runs.length && count > 0; i++) {
-            search(view.runs[i]);
         }
     }
 
-    private void searchMemtable(View view, int memtable) {
-        for (int i = 0; i < count; i++) {
-            hashes[i] = left[i].hash;
-        }
-        prefetch(() -> view.memtables[memtable].touch(hashes, count));
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            if (!left[i].endsInMemtable(view, memtable)) {
-                left[kept++] = left[i];
-            }
-        }
-        count = kept;
-    }
-
-    private void search(TableRun run) {
-        for (int i = 0; i < count; i++) {
-            tables[i] = left[i].tableIn(run);
-        }
-        boolean isProbed = prefetch(this::touchTables);
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            Table table = tables[i];
-            long place = isProbed ? places[i] : PointLookup.UNPROBED;
-            if (table == null || !left[i].endsIn(table, place, false)) {
-                left[kept++] = left[i];
-            }
-        }
-        count = kept;
-    }
-
-    private void touchTables() {
-        touches.clear();
-        for (int i = 0; i < count; i++) {
-            Table table = tables[i];
-            if (table != null) {
-                table.lookup(verifies).prefetchLocator(left[i].hash, touches);
-            }
-        }
-        touches.read();
-        for (int i = 0; i < count; i++) {
-            Table table = tables[i];
-            places[i] =
-                    table == null
-                            ? PointLookup.NOWHERE
-                            : table.lookup(verifies).firstPlace(left[i].hash);
-        }
-        touches.clear();
-        for (int i = 0; i < count; i++) {
-            Table table = tables[i];
-            if (table != null && places[i] != PointLookup.NOWHERE) {
-                table.lookup(verifies).prefetchEntry(places[i], touches);
-            }
-        }
-        touches.read();
-    }
-
-    /** Returns false if a prefetch fails. A search that needs those bytes then fails by itself. */
-    private static boolean prefetch(Runnable reads) {
-        MappedReads.settle(); // a fault of an earlier search must not be swallowed
+    private void searchInStages() {
+        List<byte[]> batch = keys.subList(from, from + left.length());
         try {
-            reads.run();
-            MappedReads.settle();
-            return true;
-        } catch (InternalError | LogKVException.Corruption _) {
-            var _ = MappedReads.takeFault();
-            return false;
+            @Nullable Operation[] found =
+                    new StagedSearches(view, hashSeed, bucket, batch, sequence, verifies).run();
+            for (int i = 0; i < found.length; i++) {
+                receive(i, found[i]);
+            }
+        } catch (CacheMiss _) {
+            searchEach(); // finds out which keys miss
         }
+    }
+
+    private void searchEach() {
+        misses.clear();
+        for (int i = left.nextSetBit(0); i >= 0; i = left.nextSetBit(i + 1)) {
+            try {
+                byte[] key = keys.get(from + i);
+                long hash = KeyHash.of(hashSeed, bucket, key);
+                receive(i, KeySearch.find(view, hash, bucket, key, sequence, verifies));
+            } catch (CacheMiss miss) {
+                misses.add(miss);
+            }
+        }
+    }
+
+    private void receive(int index, @Nullable Operation found) {
+        receiver.found(
+                from + index, found != null && found.isLiveAt(nowMillis) ? found : null, view);
+        left.clear(index);
     }
 }

@@ -1,9 +1,13 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
 import dev.logkv.Entry;
+import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
@@ -16,8 +20,10 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,76 +207,83 @@ public final class ReadPath {
      * keys.
      */
     public List<byte @Nullable []> getAll(int bucket, List<byte[]> keys, long sequence) {
-        int measured = keys.isEmpty() ? 0 : gets.next();
-        if (measured == 0) {
-            return copies(bucket, keys, sequence);
-        }
-        Recorded event = measures.read("getAll");
-        long began = System.nanoTime();
-        List<byte @Nullable []> values = copies(bucket, keys, sequence);
-        gets.ended(measured, keys.size(), began);
-        event.ended(0, 0);
+        List<byte @Nullable []> values = new ArrayList<>(Collections.nCopies(keys.size(), null));
+        findAll(
+                bucket,
+                keys,
+                sequence,
+                (index, found, view) ->
+                        values.set(index, found == null ? null : copyOfValue(found, view)),
+                misses -> {
+                    CacheMiss all = residency.shared().parallel().all(misses);
+                    if (CacheOnly.isActive()) {
+                        throw all;
+                    }
+                    all.load();
+                    return true;
+                });
         return values;
     }
 
-    private List<byte @Nullable []> copies(int bucket, List<byte[]> keys, long sequence) {
+    /** Implements {@link dev.logkv.Bucket#peekAll} at one sequence number. */
+    public List<Peek> peekAll(int bucket, List<byte[]> keys, long sequence, int valueBytesMax) {
+        var onDisk = new Peek(Peek.Status.ON_DISK, null);
+        List<Peek> peeks = new ArrayList<>(Collections.nCopies(keys.size(), onDisk));
+        findAll(
+                bucket,
+                keys,
+                sequence,
+                (index, found, view) -> peeks.set(index, peek(found, view, valueBytesMax)),
+                _ -> false);
+        return peeks;
+    }
+
+    private Peek peek(@Nullable Operation found, View view, int valueBytesMax) {
+        if (found == null) {
+            return new Peek(Peek.Status.ABSENT, null);
+        }
+        if (found.valueBytes() <= valueBytesMax) {
+            return new Peek(Peek.Status.FOUND, copyOfValue(found, view));
+        }
+        var _ = view.values.value(found, true); // misses unless it is in memory
+        return new Peek(Peek.Status.TOO_LONG, null);
+    }
+
+    /** The loader is that of {@link MultiGet#run}. */
+    private void findAll(
+            int bucket,
+            List<byte[]> keys,
+            long sequence,
+            MultiGet.Receiver receiver,
+            Predicate<List<CacheMiss>> loader) {
         health.checkReadable();
+        int measured = keys.isEmpty() ? 0 : gets.next();
+        Recorded event = measured == 0 ? Recorded.NONE : measures.read("getAll");
+        long began = measured == 0 ? 0 : System.nanoTime();
         int read = reads.begin();
         View view = state.view();
         try {
-            long now = clock.millis();
-            long visible = visible(sequence);
-            byte[][] all = keys.toArray(byte[][]::new);
-            List<byte @Nullable []> values =
-                    residency.isScarce() && all.length > 1
-                            ? copiesFromDisk(view, bucket, all, visible, now)
-                            : copiesFromMemory(view, bucket, all, visible, now);
+            new MultiGet(
+                            view,
+                            keys,
+                            hashSeed,
+                            bucket,
+                            visible(sequence),
+                            clock.millis(),
+                            verifies,
+                            residency.isScarce(),
+                            receiver)
+                    .run(loader);
             settle(view);
-            return values;
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
             reads.end(read);
         }
-    }
-
-    private List<byte @Nullable []> copiesFromMemory(
-            View view, int bucket, byte[][] keys, long visible, long now) {
-        List<byte @Nullable []> values = new ArrayList<>(keys.length);
-        for (int from = 0; from < keys.length; from += MultiGet.KEYS) {
-            KeySearch[] searches = new KeySearch[Math.min(MultiGet.KEYS, keys.length - from)];
-            for (int i = 0; i < searches.length; i++) {
-                searches[i] = new KeySearch(hashSeed, bucket, keys[from + i], visible, verifies);
-            }
-            new MultiGet(searches, verifies).run(view);
-            for (KeySearch search : searches) {
-                values.add(liveValue(search.result(), view, now));
-            }
+        if (measured != 0) {
+            gets.ended(measured, keys.size(), began);
+            event.ended(0, 0);
         }
-        return values;
-    }
-
-    private List<byte @Nullable []> copiesFromDisk(
-            View view, int bucket, byte[][] keys, long visible, long now) {
-        List<byte @Nullable []> values = new ArrayList<>(keys.length);
-        while (values.size() < keys.length) {
-            values.add(null);
-        }
-        for (int from = 0; from < keys.length; from += MultiGet.KEYS) {
-            Prefetch.run(
-                    residency.shared().parallel(),
-                    from,
-                    Math.min(from + MultiGet.KEYS, keys.length),
-                    i -> {
-                        Operation found = find(view, bucket, keys[i], visible);
-                        values.set(i, liveValue(found, view, now));
-                    });
-        }
-        return values;
-    }
-
-    private byte @Nullable [] liveValue(@Nullable Operation found, View view, long now) {
-        return found != null && found.isLiveAt(now) ? copyOfValue(found, view) : null;
     }
 
     /** Applies a function to the value that a key had at a sequence number. */
@@ -372,7 +385,8 @@ public final class ReadPath {
 
     /** The view is taken before the sequence number, see {@link ReadState}. */
     private @Nullable Operation find(View view, int bucket, byte[] key, long sequence) {
-        return new KeySearch(hashSeed, bucket, key, visible(sequence), verifies).find(view);
+        long hash = KeyHash.of(hashSeed, bucket, key);
+        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies);
     }
 
     /** Returns a cursor over a range as it was at a sequence number. */

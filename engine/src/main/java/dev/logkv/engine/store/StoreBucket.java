@@ -11,6 +11,7 @@ import dev.logkv.Expiry;
 import dev.logkv.KeyCodec;
 import dev.logkv.Load;
 import dev.logkv.LogKV;
+import dev.logkv.Peek;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -513,6 +514,13 @@ class StoreBucket implements Bucket {
         keys.forEach(Arguments::checkKey);
         checkRead();
         return readPath.getAll(id, keys, ReadPath.LATEST);
+    }
+
+    @Override
+    public List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
+        keys.forEach(Arguments::checkKey);
+        checkRead();
+        return readPath.peekAll(id, keys, ReadPath.LATEST, valueBytesMax);
     }
 
     @Override

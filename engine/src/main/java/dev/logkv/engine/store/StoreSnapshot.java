@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
+import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -76,6 +77,15 @@ final class StoreSnapshot implements Snapshot {
         List<byte @Nullable []> values = readPath.getAll(idOf(bucket), keys, sequence);
         checkOpen();
         return values;
+    }
+
+    @Override
+    public List<Peek> peekAll(Bucket bucket, List<byte[]> keys, int valueBytesMax) {
+        checkOpen();
+        keys.forEach(Arguments::checkKey);
+        List<Peek> peeks = readPath.peekAll(idOf(bucket), keys, sequence, valueBytesMax);
+        checkOpen();
+        return peeks;
     }
 
     @Override

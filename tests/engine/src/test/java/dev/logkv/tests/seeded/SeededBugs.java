@@ -332,8 +332,8 @@ public final class SeededBugs {
                 SeededBug.of(
                         "older runs are read before newer ones",
                         "read/KeySearch.java",
-                        "for (TableRun run : runs) {",
-                        "for (TableRun run : java.util.List.of(runs).reversed()) {",
+                        "runs[i].tableFor(",
+                        "runs[runs.length - 1 - i].tableFor(",
                         "crash flushes",
                         "crash merges down the levels"),
                 SeededBug.of(

@@ -9,8 +9,10 @@ import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Resources;
+import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
 import dev.logkv.engine.fs.DiskFileSystem;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the reads of stores that exceed memory: what they cost, and when they wait. */
 class ColdReadsTest {
@@ -202,6 +205,36 @@ class ColdReadsTest {
             for (int n = 0; n < 32; n++) {
                 assertThat(values.join().get(n)).isEqualTo(value(n * 200 + 3, SMALL));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL, 20 * SMALL})
+    void peekAll_tellsWhatIsOnDisk_withoutReadingIt(int valueBytes) {
+        disk.memory(MEMORY_BYTES);
+        int count = KEYS * SMALL / valueBytes;
+        try (LogKV db = filled("a", count, valueBytes, Compression.NONE)) {
+            byte[] absent = key(count + 1);
+            db.delete(absent);
+            List<byte[]> keys = List.of(key(3), key(count / 2), absent);
+            disk.evictAll();
+            db.get(key(3));
+            long reads = disk.diskReads();
+
+            List<Peek> peeks = db.peekAll(keys, valueBytes);
+
+            assertThat(peeks)
+                    .map(Peek::status)
+                    .containsExactly(Peek.Status.FOUND, Peek.Status.ON_DISK, Peek.Status.ABSENT);
+            assertThat(peeks.getFirst().value()).isEqualTo(value(3, valueBytes));
+            try (Snapshot snapshot = db.snapshot()) {
+                db.delete(key(3));
+                assertThat(snapshot.peekAll(db, keys, valueBytes - 1))
+                        .map(Peek::status)
+                        .containsExactly(
+                                Peek.Status.TOO_LONG, Peek.Status.ON_DISK, Peek.Status.ABSENT);
+            }
+            assertThat(disk.diskReads()).isEqualTo(reads);
         }
     }
 
