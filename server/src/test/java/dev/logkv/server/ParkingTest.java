@@ -122,6 +122,34 @@ class ParkingTest {
     }
 
     @Test
+    void hmget_readsItsFieldsInParallel() throws Exception {
+        fillAndHold("HSET h f# v#");
+        RespClient client = send("HMGET h " + String.join(" ", each("f#")));
+        disk.release();
+
+        assertThat(client.read()).isEqualTo(each("v#").toString());
+        disk.evictAll();
+        control.run("HSET h hot 1"); // brings the key's entry into the memtable
+        disk.hold();
+        client.send((Object[]) ("HMGET h " + String.join(" ", each("f#"))).split(" ")).flush();
+
+        disk.awaitOutstanding(KEYS / 2);
+    }
+
+    @Test
+    void coldKey_thatTheUserMayNotRead_isNotLoaded() {
+        RespClient client = connect();
+        assertThat(client.run("AUTH app secret")).isEqualTo("+OK");
+        fillAndHold("SET x# v#");
+
+        client.sendRaw("PING\r\nGET x1\r\n");
+
+        assertThat(client.read()).isEqualTo("+PONG");
+        assertThat(client.read()).startsWith("-NOPERM");
+        assertThat(disk.outstanding()).isZero();
+    }
+
+    @Test
     void exec_readsForItsCommandsInParallel() throws Exception {
         fillAndHold("HSET k# f v#");
         RespClient client = connect();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A finished {@link Row} of the {@link CommandTable}. It is immutable once the table is full. */
 public final class Command {
@@ -26,6 +27,7 @@ public final class Command {
     private final NamedDatabases databases;
     private final Route route;
     private final Predicate<byte[][]> blockOption;
+    private final @Nullable Members members;
     private final Consumer<Call> handler;
     private final Map<String, Command> subcommands = new LinkedHashMap<>();
 
@@ -49,6 +51,7 @@ public final class Command {
         databases = row.databases;
         route = row.route;
         blockOption = row.blockOption;
+        members = row.members;
         isDeferrable = has(Flag.READONLY) && usesOnlyItsCall() && !usesBuckets();
     }
 
@@ -168,6 +171,11 @@ public final class Command {
     /** Returns the positions of the Redis keys. */
     public KeyPositions redisKeys() {
         return access.resource() == Access.Resource.KEYS ? access.positions() : KeyPositions.NONE;
+    }
+
+    /** Returns null unless its requests name the members that it reads. */
+    public @Nullable Members members() {
+        return members;
     }
 
     public Collection<Command> subcommands() {

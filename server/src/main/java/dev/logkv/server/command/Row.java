@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The declaration of one {@link Command}, in stages whose types enforce their order: its
@@ -29,6 +30,7 @@ public final class Row {
     NamedDatabases databases = NamedDatabases.NONE;
     Route route = Route.BY_KEYS;
     Predicate<byte[][]> blockOption = _ -> false;
+    @Nullable Members members;
 
     private final CommandTable table;
 
@@ -148,6 +150,12 @@ public final class Row {
     public Row blocksIf(Predicate<byte[][]> hasOption) {
         flags.add(Flag.BLOCKING);
         blockOption = hasOption;
+        return this;
+    }
+
+    /** Declares the members that it reads. */
+    public Row reads(Members named) {
+        members = named;
         return this;
     }
 

@@ -119,6 +119,11 @@ public final class ClientInput {
         return pending != null;
     }
 
+    /** Returns the held request if it is a command, and otherwise null. */
+    public @Nullable Run pendingRun() {
+        return pending != null && pending.request() instanceof Run run ? run : null;
+    }
+
     /** Returns whether the held request waits for a shard thread. */
     public boolean awaitsThread() {
         return pending != null

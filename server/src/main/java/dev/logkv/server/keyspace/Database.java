@@ -6,6 +6,7 @@ import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
+import dev.logkv.server.storage.StoredRead;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -128,6 +129,20 @@ public final class Database {
     /** Brings a key's entry into memory, without copying it. */
     public void load(byte[] name) {
         bucket(Layout.KEYS).contains(entryKey(name));
+    }
+
+    /**
+     * {@linkplain BucketView#plan Plans} the read of a key's entry, unless another shard has it.
+     */
+    public @Nullable StoredRead plan(byte[] name) {
+        byte[] entryKey = entryKey(name);
+        return owns(entryKey) ? bucket(Layout.KEYS).plan(entryKey) : null;
+    }
+
+    /** Returns the elements of the key of a planned read, or null if it has none. */
+    public @Nullable Elements elementsAt(StoredRead entry) {
+        Item header = headerAt(entry.key());
+        return header.isInline() ? null : header.elements();
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.logkv.Range;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
+import dev.logkv.server.storage.StoredRead;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ public final class Elements {
     /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
     public long valueLength(byte[] key) {
         return bucket.valueLength(Bytes.concat(prefix, key));
+    }
+
+    /** See {@link BucketView#plan}. */
+    public @Nullable StoredRead plan(byte[] key) {
+        return bucket.plan(Bytes.concat(prefix, key));
     }
 
     /** See {@link BucketView#getShared}. */

@@ -53,7 +53,7 @@ public final class Keyspace {
 
     private long seed;
 
-    /** The partition of each database, cached for the round; null while a swap is pending. */
+    /** The partition of each database, or null. It is not trusted while a swap is pending. */
     private byte @Nullable [] partitions;
 
     private boolean swapPending;
@@ -87,8 +87,13 @@ public final class Keyspace {
     /** Starts a round, all of whose commands see the same time, in epoch milliseconds. */
     public void beginRound(long time) {
         now = time;
-        partitions = null;
+        partitions = swapPending ? null : partitions;
         swapPending = false;
+    }
+
+    /** Discards what it keeps between rounds, because it is not the store's only writer. */
+    public void forgetStored() {
+        partitions = null;
     }
 
     public long now() {

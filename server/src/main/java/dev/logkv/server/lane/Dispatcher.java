@@ -184,7 +184,10 @@ final class Dispatcher {
         String error = null;
         boolean isPostponed = false;
         try {
-            miss = savepoints.invoke(execution, call, replyBytesMax);
+            miss =
+                    mayPark && work.lookups().isOnDisk(client, request)
+                            ? new Lookups.Foreseen()
+                            : savepoints.invoke(execution, call, replyBytesMax);
         } catch (CommandException e) {
             error = e.reply();
             reply.truncate(from);
@@ -211,7 +214,7 @@ final class Dispatcher {
     void conclude(Attempt attempt) {
         Execution execution = attempt.execution();
         if (attempt.miss() != null) {
-            work.parking().park(work.rehearsals(), execution, attempt.miss(), attempt.nanos());
+            work.parking().park(work, execution, attempt.miss(), attempt.nanos());
             return;
         }
         if (attempt.error() != null) {

@@ -26,6 +26,7 @@ public final class LaneFactory {
     private static final int SHARD_BUFFER_BYTES = 64 << 10;
 
     private final Node node;
+    private final CommandTable commands;
     private final ShardThreads threads;
     private final int commandBytesMax;
     private final CommitMemory memory;
@@ -44,6 +45,7 @@ public final class LaneFactory {
             boolean syncs,
             Function<byte[], @Nullable Lane> laneOfKey) {
         this.node = node;
+        this.commands = commands;
         this.threads = threads;
         commandBytesMax = node.limits().commandBytesMax();
         memory = new CommitMemory(node.loop(), commandBytesMax);
@@ -110,6 +112,7 @@ public final class LaneFactory {
                 new ReplyBuffer(commandBytesMax, isHome ? HOME_BUFFER_BYTES : SHARD_BUFFER_BYTES);
         var outbox =
                 new Outbox(lane, node.clients(), node.statistics(), replies, isHome, isSentinel);
+        var rehearsals = new Rehearsals(keyspace, backend, parking.loaders(), commandBytesMax);
         return new Workspace(
                 lane,
                 backend,
@@ -118,7 +121,8 @@ public final class LaneFactory {
                 new Watches(),
                 new BlockedClients(lane, keyspace, node.pause(), parking, node.loop()),
                 new Publisher(node.pubSub(), node.cluster(), outbox, home),
-                new Rehearsals(keyspace, backend, parking.loaders(), commandBytesMax),
+                rehearsals,
+                new Lookups(keyspace, backend, commands, rehearsals, parking.readsMax()),
                 new CommandTimer(),
                 isSentinel && !isHome
                         ? new Deliveries(keyspace, outbox, parking, node.clock(), roundBytesMax)

@@ -2,7 +2,6 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
-import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
@@ -13,9 +12,6 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -45,17 +41,11 @@ final class Parking {
     /** More blocks would evict each other before the retry. */
     private static final int READS_MAX = 4096;
 
-    /** How many misses of a command are rehearsed at once, after one has needed a second park. */
-    private static final int EAGER_REQUESTS = 64;
-
     private final Loaders loaders;
     private final CommandTable commands;
     private final Statistics statistics;
     private final Function<byte[], @Nullable Lane> laneOfKey;
     private final int readsMax;
-
-    /** For each command, how many of its next misses are rehearsed at once. */
-    private final Map<Command, Integer> eagerRequests = new HashMap<>();
 
     /**
      * Creates it, without any threads yet.
@@ -81,6 +71,11 @@ final class Parking {
         return loaders;
     }
 
+    /** Returns how many reads one client may wait for. */
+    int readsMax() {
+        return readsMax;
+    }
+
     /** Returns whether a request may be undone and parked if it misses. */
     static boolean mayPark(Run request) {
         Retry retry = request.retry();
@@ -94,20 +89,25 @@ final class Parking {
      * Makes a client wait until the data of its request is loaded. The request is then admitted
      * again.
      *
-     * @param execution the attempt, which has been undone
+     * @param execution the attempt, which has been undone or has not begun
      */
-    void park(Rehearsals rehearsals, Execution execution, CacheMiss miss, long attemptNanos) {
+    void park(Workspace work, Execution execution, CacheMiss miss, long attemptNanos) {
         Client client = execution.client();
         Run request = execution.request();
         Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
         var prefetch = new Prefetch(client, commands, laneOfKey, readsMax);
-        addMissed(prefetch, rehearsals, execution.missed(), miss, retry, nests(request));
-        if (retry.parks() == 0 && request.command().has(Flag.RUNS_TRANSACTION)) {
-            prefetch.addTransaction();
-        } else if (retry.parks() == 0 && request.command().has(Flag.RUNS_SCRIPT)) {
-            prefetch.addCommand(request.command(), request.arguments());
+        work.lookups().takeLoads(client, prefetch::add);
+        if (!(miss instanceof Lookups.Foreseen)) {
+            Step missed = execution.missed();
+            prefetch.add(
+                    missed.isRehearsable()
+                            ? work.rehearsals().after(miss, missed, retry::giveUp)
+                            : miss::load);
+            if (request.command().has(Flag.RUNS_TRANSACTION) && retry.parks() <= 1) {
+                prefetch.addTransaction();
+            }
+            prefetch.addPipeline();
         }
-        prefetch.addPipeline();
         retry.park(attemptNanos);
         statistics.add(Counter.TOTAL_PARKS, 1);
 
@@ -142,38 +142,6 @@ final class Parking {
             readInline(() -> result[0] = condition.getAsBoolean());
             return result[0];
         }
-    }
-
-    /** The missing block alone is the cheapest guess, and is right for most point reads. */
-    private void addMissed(
-            Prefetch prefetch,
-            Rehearsals rehearsals,
-            Step step,
-            CacheMiss miss,
-            Retry retry,
-            boolean nested) {
-        List<byte[]> keys = step.keys();
-        boolean isFirst = retry.parks() == 0 && !nested;
-        boolean isPlain = keys.size() == 1 && !nested;
-        if (isPlain && retry.parks() == 1) {
-            eagerRequests.put(step.command(), EAGER_REQUESTS);
-        }
-        boolean rehearses =
-                !isFirst || keys.isEmpty() || (isPlain ? isEager(step) : !step.isShallow());
-        prefetch.add(
-                rehearses && step.isRehearsable()
-                        ? rehearsals.after(miss, step, retry::giveUp)
-                        : miss::load);
-        if (keys.size() > 1) {
-            prefetch.addKeys(step.database(), keys);
-        }
-    }
-
-    private boolean isEager(Step step) {
-        int left =
-                eagerRequests.getOrDefault(step.command(), step.isShallow() ? 0 : EAGER_REQUESTS);
-        eagerRequests.put(step.command(), Math.max(0, left - 1));
-        return left > 0;
     }
 
     private static boolean nests(Run request) {

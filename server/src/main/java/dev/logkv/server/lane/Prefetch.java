@@ -1,6 +1,5 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
@@ -15,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads for a client that is about to park: those of its request, and a guess at those of the
- * requests that it has sent after it. A wrong guess costs a needless read or another park.
+ * The loads for a client that is about to park: those of its request, and rehearsals of the
+ * commands that it has sent after it. A wrong guess costs a needless read or another park.
  */
 final class Prefetch {
     private final Client client;
@@ -48,16 +47,6 @@ final class Prefetch {
         reads.add(read);
     }
 
-    /** Adds a read for each of some keys. */
-    void addKeys(int keysDatabase, List<byte[]> names) {
-        for (int i = 0; i < names.size() && reads.size() < readsMax; i++) {
-            Lane lane = laneOfKey.apply(names.get(i));
-            if (lane != null && !lane.isOffloaded()) {
-                reads.add(lane.workspace().rehearsals().lookUp(keysDatabase, names.get(i)));
-            }
-        }
-    }
-
     /** Adds the commands of the client's transaction, if it has one. */
     void addTransaction() {
         Transaction transaction = client.session().transaction();
@@ -73,38 +62,21 @@ final class Prefetch {
         }
     }
 
-    /** Adds the reads that a command will probably need. */
-    void addCommand(Command command, byte[][] arguments) {
+    /** Returns the database after a {@code SELECT}. */
+    static int selected(byte[][] arguments, int before) {
         try {
-            addChecked(command, arguments);
+            long index = Numbers.parseInteger(arguments[1], Numbers.NOT_AN_INTEGER);
+            return index >= 0 && index < Keyspace.DATABASES ? (int) index : before;
         } catch (CommandException _) {
-            // Its key count is wrong, which it reports itself when it runs.
+            return before; // the command will fail, and change nothing
         }
     }
 
-    private void addChecked(Command command, byte[][] arguments) {
-        User user = client.session().user();
-        if (user == null
-                || reads.size() >= readsMax
-                || user.check(command, arguments, database) != null) {
-            return;
-        }
-        if (command.has(Flag.SELECTS_DATABASE)) {
-            select(arguments[1]);
-            return;
-        }
-        Step step = Step.ahead(command, arguments, user, database);
-        List<byte[]> keys = step.keys();
-        if (keys.size() > 1 || step.isShallow() || !step.isRehearsable()) {
-            addKeys(database, keys);
-        } else if (!keys.isEmpty()) {
-            addRehearsal(keys.getFirst(), step);
-        } else if (command.usesBuckets() && !command.route().spansShards()) {
-            addRehearsal(command.keys().keysOf(arguments).getFirst(), step);
-        }
+    /** Returns whether a command may change the limits under which later requests are parsed. */
+    static boolean changesLimits(Command command) {
+        return command.has(Flag.NO_AUTH) || command.has(Flag.ADMIN);
     }
 
-    /** Returns false if the request may change the limits under which later ones are parsed. */
     private boolean addRequest(byte[][] arguments) {
         Command command;
         try {
@@ -114,22 +86,26 @@ final class Prefetch {
             return true; // its admission will refuse it
         }
         addCommand(command, arguments);
-        return !command.has(Flag.NO_AUTH) && !command.has(Flag.ADMIN);
+        return !changesLimits(command);
     }
 
-    private void addRehearsal(byte[] routedBy, Step step) {
-        Lane lane = laneOfKey.apply(routedBy);
+    /** {@link Lookups} finds all that a shallow command reads. */
+    private void addCommand(Command command, byte[][] arguments) {
+        if (command.has(Flag.SELECTS_DATABASE)) {
+            database = selected(arguments, database);
+            return;
+        }
+        Step step = Step.ahead(command, arguments, client, database);
+        if (step == null || reads.size() >= readsMax || !step.isRehearsable() || step.isShallow()) {
+            return;
+        }
+        List<byte[]> keys =
+                command.usesBuckets() && !command.route().spansShards()
+                        ? command.keys().keysOf(arguments)
+                        : step.keys();
+        Lane lane = keys.isEmpty() ? null : laneOfKey.apply(keys.getFirst());
         if (lane != null && !lane.isOffloaded()) {
             reads.add(lane.workspace().rehearsals().ahead(step));
-        }
-    }
-
-    private void select(byte[] argument) {
-        try {
-            long index = Numbers.parseInteger(argument, Numbers.NOT_AN_INTEGER);
-            database = index >= 0 && index < Keyspace.DATABASES ? (int) index : database;
-        } catch (CommandException _) {
-            // The command will fail, and change nothing.
         }
     }
 }

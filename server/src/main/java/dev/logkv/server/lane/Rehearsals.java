@@ -40,16 +40,6 @@ final class Rehearsals {
         largeBytes = Math.max(commandBytesMax / (2 * Loaders.LARGE_MAX), smallBytes);
     }
 
-    /** Returns a read of a key's entry, which needs no snapshot. */
-    Runnable lookUp(int database, byte[] name) {
-        LogKV store = backend.store();
-        Function<Overlay, Keyspace> fork = keyspace.fork();
-        return () ->
-                fork.apply(new Overlay(store, smallBytes, smallBytes))
-                        .database(database)
-                        .load(name);
-    }
-
     /** Returns the rehearsal of a command that has not run yet, in a small part only. */
     Runnable ahead(Step step) {
         Rehearsal rehearsal = prepare((own, reply) -> run(step, own, reply));

@@ -70,6 +70,9 @@ final class Round {
     void begin() {
         dispatcher.beginRound();
         keyspace.beginRound(backend.beginRound(work.clock().read(startNanos), this::distrust));
+        if (keyspace.isClustered() || backend.isFollower()) {
+            keyspace.forgetStored();
+        }
         keyspace.follow(backend.topology());
         dispatcher.updateExpiry();
         if (backend.isFollower()) {

@@ -4,6 +4,7 @@ import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.connection.Client;
 import dev.logkv.server.resp.CommandException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,19 @@ record Step(
         long seed)
         implements Caller {
 
-    /** Returns a command that has not begun, and whose seed is therefore unknown. */
-    static Step ahead(Command command, byte[][] arguments, User user, int database) {
-        return new Step(command, arguments, user, database, 0, false, false, 0);
+    /**
+     * Returns a command that has not begun, and whose seed is therefore unknown; or null if the
+     * client may not run it.
+     */
+    static @Nullable Step ahead(Command command, byte[][] arguments, Client client, int database) {
+        User user = client.session().user();
+        try {
+            return user == null || user.check(command, arguments, database) != null
+                    ? null
+                    : new Step(command, arguments, user, database, 0, false, false, 0);
+        } catch (CommandException _) {
+            return null; // its key count is wrong, which it reports itself when it runs
+        }
     }
 
     /** Returns whether its handler uses nothing but its call, and can thus run on any thread. */
@@ -43,6 +54,10 @@ record Step(
 
     /** Returns the Redis keys that it declares. */
     List<byte[]> keys() {
+        return keysOf(command, arguments);
+    }
+
+    static List<byte[]> keysOf(Command command, byte[][] arguments) {
         try {
             return command.redisKeys().keysOf(arguments);
         } catch (CommandException _) {

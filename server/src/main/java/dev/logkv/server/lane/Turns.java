@@ -113,6 +113,7 @@ final class Turns {
 
     /** Lets the clients move on that have waited for the round's replies to be sent. */
     void endRound() {
+        work.lookups().endRound();
         while (!leaving.isEmpty()) {
             Client client = leaving.remove();
             client.endTurn();
@@ -178,6 +179,8 @@ final class Turns {
 
     private void runReady() {
         while (!isStopped && !ready.isEmpty() && hasRoom()) {
+            work.lookups().beforeTurn(ready, TURN_COMMANDS_MAX);
+            timer.restart(); // the lookups are not the first command's time
             Client client = ready.remove();
             if (client.state() instanceof Queued(long sinceNanos)) {
                 runTurn(client, sinceNanos);

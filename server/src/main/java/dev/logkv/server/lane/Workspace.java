@@ -30,6 +30,7 @@ record Workspace(
         BlockedClients blocked,
         Publisher publisher,
         Rehearsals rehearsals,
+        Lookups lookups,
         CommandTimer timer,
         @Nullable Deliveries deliveries,
         long roundBytesMax,

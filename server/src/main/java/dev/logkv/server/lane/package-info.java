@@ -73,17 +73,22 @@
  * <i>distrusts</i> its data: all its watches become dirty, and client-side caches are invalidated.
  * It does the same when a leadership ends.
  *
- * <p><b>Disk reads: park, rehearse, retry.</b> The method is H-Store's anti-caching (DeBrabant et
- * al., VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the
- * disk throws {@link dev.logkv.CacheMiss} instead.
+ * <p><b>Lookups.</b> Before a client's turn, {@code Lookups} reads the keys and members that the
+ * next requests of several clients name, all together, so that their cache misses overlap. The
+ * overlay keeps the results below its pending writes, and only until the round ends.
+ *
+ * <p><b>Disk reads: park, load, retry.</b> The method is H-Store's anti-caching (DeBrabant et al.,
+ * VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the disk
+ * throws {@link dev.logkv.CacheMiss} instead.
  *
  * <ol>
- *   <li>The savepoint undoes the request, its client <i>parks</i> ({@code Parking}), and the round
- *       continues. The client's earlier replies leave with that round.
- *   <li>{@code Loaders} read the missing block, or <i>rehearse</i> the command: they run its
- *       handler on a private keyspace and discard all output ({@code Rehearsals}). In parallel,
- *       they do the same for the request's other keys, the other commands of its transaction, and
- *       the next requests of its pipeline ({@code Prefetch}).
+ *   <li>If the lookups have found a request's data on disk, its client <i>parks</i> ({@code
+ *       Parking}) without running it. After a miss that they could not foresee, the savepoint first
+ *       undoes the request. The round continues, and the client's earlier replies leave with it.
+ *   <li>{@code Loaders} read all that the lookups have missed for that client, in parallel. Where
+ *       reads depend on reads, they <i>rehearse</i> the command: they run its handler on a private
+ *       keyspace and discard all output ({@code Rehearsals}). After an unforeseen miss, they also
+ *       rehearse the rest of the client's transaction and pipeline ({@code Prefetch}).
  *   <li>The request is admitted again, like one that has waited for a pause. It is checked against
  *       the current user, leader and watches, and runs from the start.
  * </ol>

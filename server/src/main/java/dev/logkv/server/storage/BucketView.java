@@ -9,7 +9,6 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,6 @@ public final class BucketView {
 
     /** The order of the writes is kept up for at least this many changes that no scan needs. */
     private static final int UNUSED_CHANGES_MIN = 1024;
-
-    /** Bounds the memory of {@link #getShared}, which no command accounts for. */
-    private static final int SHARED_BYTES_MAX = 256 << 10;
 
     private final Overlay overlay;
     private final String name;
@@ -63,18 +59,13 @@ public final class BucketView {
 
     private @Nullable StoredCursor parked;
 
-    /** Null until a nested command reads. */
+    /** Null until a read is planned or kept. */
     private @Nullable ReadCache recentReads;
 
     /** The range of the latest {@link #countPops}, and how many keys it has lost in a row. */
     private @Nullable Range queue;
 
     private long poppedCount;
-
-    /** The stored values that {@link #getShared} has read. */
-    private final Map<Bytes, byte[]> sharedReads = new HashMap<>();
-
-    private long sharedBytes;
 
     /** The time at which stored entries must be live, or null if the store's clock decides. */
     private @Nullable Instant liveAt;
@@ -102,45 +93,67 @@ public final class BucketView {
 
     /** Like {@link #get}, but the result may lack the bytes beyond a length. */
     public byte @Nullable [] getStart(byte[] key, long length) {
-        Function<MemorySegment, byte[]> copier = value -> overlay.budget().copyStart(value, length);
-        // Only the reserved buckets, which have no time, are sure to stay unchanged for a round.
-        if (liveAt != null || !overlay.isNested()) {
-            return read(key, copier);
-        }
+        return read(
+                key,
+                length,
+                overlay.isNested(),
+                value -> overlay.budget().copyStart(value, length));
+    }
+
+    /**
+     * Plans a read of a reserved bucket for the next {@link Overlay#readPlanned}. Returns null if
+     * nothing is stored.
+     */
+    public @Nullable StoredRead plan(byte[] key) {
+        ReadCache cache = cache();
+        return cache == null ? null : cache.plan(key);
+    }
+
+    /**
+     * Reads a value through the pending writes and the cache.
+     *
+     * @param keeps whether the cache gets a value that the store has returned completely
+     * @param copier returns the start of a value, up to the length
+     */
+    private byte @Nullable [] read(
+            byte[] key, long length, boolean keeps, Function<MemorySegment, byte[]> copier) {
         var mapKey = new Bytes(key);
-        Write pending = pending(mapKey);
+        Write pending = writes.get(mapKey);
         if (pending != null) {
+            overlay.countAccess();
             return pending.value();
         }
         if (deletedRange(key) != null) {
             return null;
         }
-        recentReads = recentReads == null ? new ReadCache() : recentReads;
-        ReadCache.Entry recent = recentReads.find(mapKey);
+        StoredRead recent = recentReads == null || liveAt != null ? null : recentReads.find(mapKey);
         if (recent != null) {
             return recent.value();
         }
         byte[] value = readStored(key, copier);
-        if (value == null || value.length < length) {
-            recentReads.add(mapKey, value);
+        ReadCache cache = keeps ? cache() : null;
+        if (cache != null && (value == null || value.length < length)) {
+            cache.add(mapKey, value);
         }
         return value;
     }
 
-    private byte @Nullable [] read(byte[] key, Function<MemorySegment, byte[]> copier) {
-        Write pending = writes.isEmpty() ? null : pending(new Bytes(key));
-        if (pending != null) {
-            return pending.value();
+    /** Only the reserved buckets, which have no time, are sure to stay unchanged for a round. */
+    private @Nullable ReadCache cache() {
+        if (stored == null || liveAt != null) {
+            return null;
         }
-        return deletedRange(key) != null ? null : readStored(key, copier);
+        if (recentReads == null) {
+            recentReads = new ReadCache(stored, snapshot);
+        }
+        return recentReads;
     }
 
-    private @Nullable Write pending(Bytes key) {
-        Write pending = writes.get(key);
-        if (pending != null) {
-            overlay.countAccess();
+    /** Runs an action on the cache of its reads, if it has one. */
+    void ifCaching(Consumer<ReadCache> action) {
+        if (recentReads != null) {
+            action.accept(recentReads);
         }
-        return pending;
     }
 
     private byte @Nullable [] readStored(byte[] key, Function<MemorySegment, byte[]> copier) {
@@ -161,7 +174,7 @@ public final class BucketView {
 
     /** Returns whether a key exists, without copying its value. */
     public boolean contains(byte[] key) {
-        return read(key, _ -> Bytes.EMPTY) != null;
+        return read(key, 0, overlay.isNested(), _ -> Bytes.EMPTY) != null;
     }
 
     /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
@@ -170,6 +183,8 @@ public final class BucketView {
         byte[] value =
                 read(
                         key,
+                        0,
+                        overlay.isNested(),
                         segment -> {
                             length[0] = segment.byteSize();
                             return Bytes.EMPTY;
@@ -182,24 +197,7 @@ public final class BucketView {
      * as a tree's node. They share one read of the store.
      */
     public byte @Nullable [] getShared(byte[] key) {
-        var mapKey = new Bytes(key);
-        Write pending = writes.get(mapKey);
-        if (pending != null) {
-            overlay.countAccess();
-            return pending.value();
-        }
-        if (deletedRange(key) != null) {
-            return null;
-        }
-        byte[] value = sharedReads.get(mapKey);
-        if (value == null) {
-            value = readStored(key, overlay.budget()::copy);
-            if (value != null && sharedBytes < SHARED_BYTES_MAX) {
-                sharedReads.put(mapKey, value);
-                sharedBytes += (long) Write.OVERHEAD_BYTES + value.length;
-            }
-        }
-        return value;
+        return read(key, Long.MAX_VALUE, true, overlay.budget()::copy);
     }
 
     /** Returns whether the bucket is stored, or will be created by this round. */
@@ -354,8 +352,6 @@ public final class BucketView {
     void forgetReads() {
         park(null);
         gaps.clear();
-        sharedReads.clear();
-        sharedBytes = 0;
         recentReads = null;
     }
 

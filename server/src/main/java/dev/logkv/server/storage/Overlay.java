@@ -193,6 +193,22 @@ public final class Overlay {
         return view;
     }
 
+    /**
+     * Makes the {@linkplain BucketView#plan planned} reads together, without waiting for the disk.
+     */
+    public void readPlanned() {
+        for (BucketView view : buckets.values()) {
+            view.ifCaching(ReadCache::readPlanned);
+        }
+    }
+
+    /** Limits the memory of earlier reads, before more are planned. */
+    public void trimReads() {
+        for (BucketView view : buckets.values()) {
+            view.ifCaching(ReadCache::trim);
+        }
+    }
+
     /** Returns the names of the buckets that exist or that this round creates, in any order. */
     public Set<String> bucketNames() {
         var names = new HashSet<String>(store == null ? Set.of() : store.bucketNames());

@@ -5,13 +5,18 @@ import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
+import dev.logkv.Peek;
 import dev.logkv.Snapshot;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -49,16 +54,21 @@ public final class ColdStore {
      * @param load runs for {@link CacheMiss#load}
      */
     public static LogKV of(LogKV store, BooleanSupplier misses, Runnable load) {
-        return new View(store, misses, load).as(LogKV.class);
+        return new View(store, misses, load, ConcurrentHashMap.newKeySet()).as(LogKV.class);
     }
 
     private static final class View implements InvocationHandler {
         private final Object target;
         private final BooleanSupplier misses;
         private final Runnable load;
+
+        /** The keys that a peek has reported as on disk. Reading one is its load. */
+        private final Set<ByteBuffer> onDisk;
+
         private boolean isBroken;
 
-        View(Object target, BooleanSupplier misses, Runnable load) {
+        View(Object target, BooleanSupplier misses, Runnable load, Set<ByteBuffer> onDisk) {
+            this.onDisk = onDisk;
             this.target = target;
             this.misses = misses;
             this.load = load;
@@ -87,13 +97,35 @@ public final class ColdStore {
             if (name.equals("equals")) {
                 return proxy == arguments[0];
             }
+            if (name.equals("read")
+                    && !CacheOnly.isActive()
+                    && arguments[0] instanceof byte[] key
+                    && onDisk.remove(ByteBuffer.wrap(key))) {
+                load.run();
+            }
             Object result = call(method, arguments);
+            if (name.equals("peekAll")) {
+                return withMisses((List<?>) arguments[arguments.length - 2], (List<?>) result);
+            }
             Class<?> type = method.getReturnType();
             boolean isCovered =
                     type == Cursor.class
                             || type == Snapshot.class
                             || (type == Bucket.class && name.equals("findBucket"));
-            return isCovered && result != null ? new View(result, misses, load).as(type) : result;
+            return isCovered && result != null
+                    ? new View(result, misses, load, onDisk).as(type)
+                    : result;
+        }
+
+        private List<Object> withMisses(List<?> keys, List<?> peeks) {
+            var changed = new ArrayList<Object>(peeks);
+            for (int i = 0; i < keys.size(); i++) {
+                if (misses.getAsBoolean()) {
+                    onDisk.add(ByteBuffer.wrap((byte[]) keys.get(i)));
+                    changed.set(i, new Peek(Peek.Status.ON_DISK, null));
+                }
+            }
+            return changed;
         }
 
         private Object call(Method method, Object[] arguments) throws Throwable {

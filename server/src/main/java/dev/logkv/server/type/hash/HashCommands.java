@@ -15,6 +15,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.LongDouble;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.type.member.MemberCommands;
+import dev.logkv.server.type.member.MemberElements;
 import dev.logkv.server.type.member.MemberTable;
 import dev.logkv.server.type.member.RandomMembers;
 import java.util.function.Function;
@@ -29,10 +30,12 @@ public final class HashCommands {
         group.read("hget", 3, "key field")
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> call.reply().bulk(hash(call).get(call.argument(2))));
         group.read("hmget", -3, "key field [field ...]")
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(HashCommands::hmget);
         group.read("hgetall", 2, "key").key(READ).ordinary().runs(HashCommands::hgetall);
         group.read("hkeys", 2, "key")
@@ -47,8 +50,13 @@ public final class HashCommands {
         group.read("hexists", 3, "key field")
                 .key(ANY)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> call.reply().integer(hash(call).contains(call.argument(2))));
-        group.read("hstrlen", 3, "key field").key(ANY).ordinary(FAST).runs(HashCommands::hstrlen);
+        group.read("hstrlen", 3, "key field")
+                .key(ANY)
+                .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
+                .runs(HashCommands::hstrlen);
         group.read("hrandfield", -2, "key [count [WITHVALUES]]")
                 .key(READ)
                 .ordinary()
@@ -63,23 +71,32 @@ public final class HashCommands {
         group.grow("hset", -4, pairs)
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -2, 2))
                 .runs(call -> call.reply().integer(setAll(call)));
-        group.grow("hmset", -4, pairs).key(WRITE).ordinary(FAST).runs(HashCommands::hmset);
+        group.grow("hmset", -4, pairs)
+                .key(WRITE)
+                .ordinary(FAST)
+                .reads(MemberElements.named(2, -2, 2))
+                .runs(HashCommands::hmset);
         group.grow("hsetnx", 4, "key field value")
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(HashCommands::hsetnx);
         group.grow("hincrby", 4, "key field increment")
                 .key(READ_WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(HashCommands::hincrby);
         group.grow("hincrbyfloat", 4, "key field increment")
                 .key(READ_WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(HashCommands::hincrbyfloat);
         group.write("hdel", -3, "key field [field ...]")
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(call -> MemberCommands.remove(call, hash(call)));
         FieldExpiryCommands.declare(group);
     }

@@ -1,6 +1,8 @@
 package dev.logkv.server.type.member;
 
 import dev.logkv.Range;
+import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Members;
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
@@ -46,6 +48,16 @@ public final class MemberElements {
     public MemberElements(Item item) {
         this.keyspace = item.keyspace();
         this.elements = item.elements();
+    }
+
+    /** Declares the members of a command: a range of its arguments, as in {@link KeyPositions}. */
+    public static Members named(int first, int last, int step) {
+        return new Members(
+                KeyPositions.range(first, last, step),
+                (keyspace, member) -> {
+                    byte[] name = Names.stored(member);
+                    return key(keyspace.hash(name), name);
+                });
     }
 
     public byte @Nullable [] get(byte[] name) {

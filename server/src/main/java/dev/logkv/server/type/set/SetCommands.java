@@ -15,6 +15,7 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.member.MemberCommands;
+import dev.logkv.server.type.member.MemberElements;
 import dev.logkv.server.type.member.MemberTable;
 import dev.logkv.server.type.member.RandomMembers;
 import dev.logkv.server.type.member.SetAlgebra;
@@ -51,10 +52,12 @@ public final class SetCommands {
         group.read("sismember", 3, "key member")
                 .key(ANY)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(call -> call.reply().integer(set(call).contains(call.argument(2))));
         group.read("smismember", -3, members)
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(SetCommands::smismember);
         group.read("srandmember", -2, "key [count]")
                 .key(READ)
@@ -64,10 +67,15 @@ public final class SetCommands {
                 .key(READ)
                 .ordinary()
                 .runs(call -> MemberCommands.scan(call, SetCommands::set, null));
-        group.grow("sadd", -3, members).key(WRITE).ordinary(FAST).runs(SetCommands::sadd);
+        group.grow("sadd", -3, members)
+                .key(WRITE)
+                .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
+                .runs(SetCommands::sadd);
         group.write("srem", -3, members)
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(call -> MemberCommands.remove(call, set(call)));
         group.write("spop", -2, "key [count]")
                 .key(READ_WRITE)

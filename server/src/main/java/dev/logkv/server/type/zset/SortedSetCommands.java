@@ -15,6 +15,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.member.MemberCommands;
+import dev.logkv.server.type.member.MemberElements;
 import dev.logkv.server.type.member.RandomMembers;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -51,14 +52,17 @@ public final class SortedSetCommands {
                         "key [NX | XX] [GT | LT] [CH] [INCR] score member [score member ...]")
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(3, -1, 2))
                 .runs(call -> zadd(call, EnumSet.noneOf(Option.class)));
         group.grow("zincrby", 4, "key increment member")
                 .key(READ_WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(3, -1, 2))
                 .runs(call -> zadd(call, EnumSet.of(Option.INCR)));
         group.write("zrem", -3, members)
                 .key(WRITE)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(call -> MemberCommands.remove(call, sortedSet(call)));
         group.read("zcard", 2, "key")
                 .key(ANY)
@@ -67,18 +71,22 @@ public final class SortedSetCommands {
         group.read("zscore", 3, "key member")
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(call -> replyScore(call, sortedSet(call).score(call.argument(2))));
         group.read("zmscore", -3, members)
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, -1, 1))
                 .runs(SortedSetCommands::zmscore);
         group.read("zrank", -3, "key member [WITHSCORE]")
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> zrank(call, false));
         group.read("zrevrank", -3, "key member [WITHSCORE]")
                 .key(READ)
                 .ordinary(FAST)
+                .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> zrank(call, true));
         group.read("zrandmember", -2, "key [count [WITHSCORES]]")
                 .key(READ)
