@@ -73,6 +73,8 @@ speed() {
     [ -f "$base/logkv" ] || git rev-parse --quiet --verify "$base^{commit}" >/dev/null ||
         refuse "$base is neither a commit of this repository nor a directory with a checkout"
 
+    # A server's warm-up takes a fixed time, which would hide the cost of its first requests.
+    export LOGKV_WARM_UP=no
     mkdir -p "$builds"
     build_harness || refuse "cannot build the benchmarks, see above"
     local java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -cp

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class OneLineLoggers extends System.LoggerFinder {
 
     private static volatile boolean isServer;
+    private static volatile boolean isMuted;
     private static volatile Level ownLevel = Level.WARNING;
 
     /** Called once by the JDK, when the first logger is requested. */
@@ -35,8 +36,16 @@ public final class OneLineLoggers extends System.LoggerFinder {
         isServer = true;
     }
 
+    /** Sets whether all messages are dropped. */
+    public static void setMuted(boolean muted) {
+        isMuted = muted;
+    }
+
     /** Prints a message, followed by its exception unless it already contains that one's text. */
     public static void print(Level level, @Nullable String message, @Nullable Throwable thrown) {
+        if (isMuted) {
+            return;
+        }
         String text = String.valueOf(message);
         boolean isSaid =
                 thrown == null

@@ -129,6 +129,7 @@ final class LocalCluster implements AutoCloseable {
                         directory.resolve(name).toAbsolutePath().toString(),
                         "--port=" + address.port(),
                         "--raft-port=" + ports.remove(),
+                        "--no-warm-up",
                         start);
         var builder =
                 new ProcessBuilder(ChildJava.command(options, "dev.logkv.cli.Main", arguments));

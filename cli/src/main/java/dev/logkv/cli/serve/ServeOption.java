@@ -87,6 +87,9 @@ enum ServeOption {
     SHARD_THREADS(
             integer("N").sets(() -> ServerOptions.Builder::shardThreads),
             "Threads that run the commands of a node's shards in parallel; 0 for none. Default: the number of cores, at most 8, and 0 with one core."),
+    WARM_UP(
+            toggle().with(option -> option.negatable(true)),
+            "Before serving, run requests on a scratch store in the temporary directory for up to three seconds, so that the first clients meet compiled code. Default: yes."),
     NOTIFY_KEYSPACE_EVENTS(
             text("CLASSES").sets(() -> ServerOptions.Builder::notifyKeyspaceEvents),
             "Publish keyspace events of these classes, as in Redis; Spring Session needs Egx. Default: none."),

@@ -4,11 +4,14 @@ import static dev.logkv.cli.serve.ServeOption.ADVERTISE;
 import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
+import static dev.logkv.cli.serve.ServeOption.IO_THREADS;
 import static dev.logkv.cli.serve.ServeOption.PORT;
 import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
 import static dev.logkv.cli.serve.ServeOption.SYNC;
 import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
 import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
+import static dev.logkv.cli.serve.ServeOption.VERIFY_READS;
+import static dev.logkv.cli.serve.ServeOption.WARM_UP;
 
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
@@ -40,6 +43,7 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -107,12 +111,23 @@ final class ServerRun {
         }
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
+        if (given.orElse(WARM_UP, true)) {
+            ServerLog.info(WarmUp.run(run::warmUpOptions, isMember || given.foundsOrJoins()));
+        }
         if (isMember || given.foundsOrJoins()) {
             run.serveNode();
         } else {
             run.serveStore();
         }
         ServerLog.info("stopped; the store is closed");
+    }
+
+    private ServerOptions.Builder warmUpOptions() {
+        ServerOptions.Builder options =
+                ServerOptions.builder().verifyReads(given.orElse(VERIFY_READS, true));
+        Optional.ofNullable(given.find(IO_THREADS, Integer.class)).ifPresent(options::ioThreads);
+        given.get(COMPRESSION, CompressionArgument.class).given().ifPresent(options::compression);
+        return options;
     }
 
     private void serveStore() {

@@ -185,6 +185,7 @@ class ClusterDrillTest {
                                     "--cluster-peers=" + String.join(",", peers),
                                     "--shards=" + shards,
                                     "--election-timeout=2s",
+                                    "--no-warm-up",
                                     "--backup=" + URL,
                                     "--backup-key-file=backup.key"));
             words.addAll(flags);

@@ -202,7 +202,8 @@ class S3DisasterTest {
 
     private List<String> serveCommand(
             String directory, int port, boolean backsUp, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("serve", directory, "--port=" + port));
+        List<String> arguments =
+                new ArrayList<>(List.of("serve", directory, "--no-warm-up", "--port=" + port));
         arguments.addAll(List.of(options));
         if (backsUp) {
             arguments.addAll(

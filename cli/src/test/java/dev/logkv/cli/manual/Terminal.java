@@ -48,6 +48,7 @@ final class Terminal implements AutoCloseable {
         var builder = new ProcessBuilder("sh").directory(directory.toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("LOGKV_"));
+        environment.put("LOGKV_WARM_UP", "no");
         environment.put("PATH", bin + ":" + System.getenv("PATH"));
         environment.put("CLASSPATH", CLASS_PATH + ":.");
         environment.put("EXAMPLES", examples.toString());

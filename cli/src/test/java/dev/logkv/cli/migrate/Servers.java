@@ -61,7 +61,11 @@ final class Servers implements AfterEachCallback {
         List<String> command =
                 ChildJvm.command(System.getProperty("java.class.path"), Main.class, options);
         command.addAll(
-                List.of("serve", directory.resolve("node" + port).toString(), "--port=" + port));
+                List.of(
+                        "serve",
+                        directory.resolve("node" + port).toString(),
+                        "--port=" + port,
+                        "--no-warm-up"));
         command.addAll(flags);
         return start(command, port);
     }

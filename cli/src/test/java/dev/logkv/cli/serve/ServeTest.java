@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@code serve} command in a child JVM, because it changes the process's loggers. */
 @DisabledOnOs(OS.WINDOWS) // no SIGTERM
@@ -42,6 +44,8 @@ class ServeTest {
 
     private Process process;
     private BufferedReader log;
+    private List<String> jvmOptions = List.of();
+    private String warmsUp = "no";
 
     @AfterEach
     void kill() {
@@ -99,6 +103,38 @@ class ServeTest {
         try (var server = LogKVServer.start(restored, ServerOptions.builder().port(0).build())) {
             assertThat(server.execute("INCR", "btc")).isEqualTo(new Reply.Int(2));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void warmUp_leavesNoTrace(boolean isNode) throws Exception {
+        Path scratch = Files.createDirectory(temp.resolve("scratch"));
+        jvmOptions = List.of("-Djava.io.tmpdir=" + scratch);
+        warmsUp = "";
+        start(
+                temp.resolve("store"),
+                "--port=" + Ports.free(),
+                "--cluster-init=" + isNode,
+                isNode ? "--raft-port=" + Ports.free() : "--sync");
+
+        List<String> lines = logUntilReady();
+
+        assertThat(lines)
+                .anyMatch(line -> line.contains("warmed up with"))
+                .noneMatch(line -> line.contains("logkv-warm-up"));
+        assertThat(scratch).isEmptyDirectory();
+        assertThat(exchange(portOf(lines.getLast()), "DBSIZE\r\nINFO stats\r\n"))
+                .startsWith(":0\r\n")
+                .contains("total_commands_processed:1\r", "total_connections_received:1\r");
+    }
+
+    @Test
+    void warmUp_withoutATemporaryDirectory_onlySaysSo() throws Exception {
+        jvmOptions = List.of("-Djava.io.tmpdir=" + temp.resolve("missing"));
+        warmsUp = "";
+        start(temp.resolve("store"), "--port", 0);
+
+        assertThat(logUntilReady()).anyMatch(line -> line.contains("the warm-up has ended early"));
     }
 
     @Test
@@ -192,8 +228,9 @@ class ServeTest {
                         ChildJvm.command(
                                 System.getProperty("java.class.path"),
                                 Main.class,
-                                List.of(),
+                                jvmOptions,
                                 words));
+        builder.environment().put("LOGKV_WARM_UP", warmsUp);
         builder.environment().remove(PasswordSource.VARIABLE);
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         process = builder.redirectErrorStream(true).start();
