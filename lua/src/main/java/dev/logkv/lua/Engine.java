@@ -16,7 +16,7 @@ final class Engine implements AutoCloseable {
     private static final MemorySegment USE_LOCALE = Native.libc("uselocale");
 
     /**
-     * The JVM adopts the environment's C locale, which would change how Lua parses and formats
+     * The JVM applies the environment's C locale, which would change how Lua parses and formats
      * numbers, and how it compares strings.
      */
     private static final long C_LOCALE =

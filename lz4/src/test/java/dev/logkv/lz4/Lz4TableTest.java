@@ -87,14 +87,15 @@ class Lz4TableTest {
                 new TableSettings(
                         STORE_ID, SEED, TableSettings.BLOCK_BYTES, Compressors.of(Compression.LZ4));
         MemorySegment bytes = arena.allocate(1_000);
-        byte[] head = new byte[200];
+        byte[] encoded = new byte[200];
         Operation operation = new Operation();
         try (TableWriter writer = TableWriter.create(directory, number, settings)) {
             for (int i = 0; i < TRADES; i++) {
                 byte[] value = trade(i).getBytes(StandardCharsets.UTF_8);
                 int end =
-                        Operation.writeHead(head, 0, OperationKind.PUT, 1, key(i), value.length, 0);
-                MemorySegment.copy(head, 0, bytes, ValueLayout.JAVA_BYTE, 0, end);
+                        Operation.writeHeaderAndKey(
+                                encoded, 0, OperationKind.PUT, 1, key(i), value.length, 0);
+                MemorySegment.copy(encoded, 0, bytes, ValueLayout.JAVA_BYTE, 0, end);
                 MemorySegment.copy(value, 0, bytes, ValueLayout.JAVA_BYTE, end, value.length);
                 writer.add(operation.at(bytes, 0), i);
             }

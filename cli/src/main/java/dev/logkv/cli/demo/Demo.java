@@ -208,7 +208,7 @@ public final class Demo {
                                 "");
         boolean isGood = true;
         var accounts = new Accounts.Balance(Accounts.SUM, 0);
-        for (int round = 1; round <= KILLS; round++) {
+        for (int kill = 1; kill <= KILLS; kill++) {
             int share = Math.max(KILLED_TRADES_MIN, count / KILLED_SHARE);
             long target = share + random.nextLong(share);
             long acknowledged = WriterProcess.start(directory, source, written).killAfter(target);
@@ -221,7 +221,7 @@ public final class Demo {
                 copy.follow(db);
                 isGood &= verdict.isGood() && accounts.money() == Accounts.SUM;
                 table.row(
-                        Integer.toString(round),
+                        Integer.toString(kill),
                         Humanize.count(acknowledged),
                         Humanize.count(verdict.found() - written),
                         Humanize.count(verdict.missing()),

@@ -16,13 +16,13 @@ final class CommandKeys {
     private record Positions(long first, long last, long step) {}
 
     private final Deployment source;
-    private final Progress progress;
+    private final ProgressReporter progress;
 
     /** {@code XGROUP} is frequent, and only its subcommands are described. */
     private final Map<String, Positions> known =
             new HashMap<>(Map.of("XGROUP", new Positions(2, 2, 1)));
 
-    CommandKeys(Deployment source, Progress progress) {
+    CommandKeys(Deployment source, ProgressReporter progress) {
         this.source = source;
         this.progress = progress;
     }

@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends following: pauses the source's writes, and verifies what has changed since the last round.
+ * Ends following: pauses the source's writes, and verifies what has changed since the last pass.
  * The writes stay paused only if the target is complete.
  */
 final class Cutover {
-    /** The pause begins after a round this short, since the next one has even less to do. */
-    private static final Duration SHORT_ROUND = Duration.ofMillis(300);
+    /** The pause begins after a pass this short, since the next one has even less to do. */
+    private static final Duration SHORT_PASS = Duration.ofMillis(300);
 
-    /** It also begins after this many rounds that were not the shortest, if the last would fit. */
-    private static final int FUTILE_ROUNDS_MAX = 3;
+    /** It also begins after this many passes that were not the shortest, if the last would fit. */
+    private static final int FUTILE_PASSES_MAX = 3;
 
-    /** A round fits into the first pause if that is this many times as long. */
+    /** A pass fits into the first pause if that is this many times as long. */
     private static final int PAUSE_MARGIN = 6;
 
-    /** How often the source is paused, if writes pass because the pause ends too early. */
+    /** How often the source is paused, if writes get through because the pause ends too early. */
     private static final int ATTEMPTS_MAX = 3;
 
     /**
@@ -104,10 +104,10 @@ final class Cutover {
     }
 
     private void converge(Reconciler reconciler) {
-        Duration last = reconciler.round();
+        Duration last = reconciler.pass();
         Duration shortest = last;
-        for (int futile = 0; last.compareTo(SHORT_ROUND) > 0; ) {
-            if (futile >= FUTILE_ROUNDS_MAX) {
+        for (int futile = 0; last.compareTo(SHORT_PASS) > 0; ) {
+            if (futile >= FUTILE_PASSES_MAX) {
                 if (last.multipliedBy(PAUSE_MARGIN).compareTo(firstPause()) <= 0) {
                     return;
                 }
@@ -115,7 +115,7 @@ final class Cutover {
                         "the cutover waits, because it would pause writes for about %s; reduce the source's load"
                                 .formatted(Humanize.time(last.toNanos())));
             }
-            last = reconciler.round();
+            last = reconciler.pass();
             if (last.compareTo(shortest) < 0) {
                 shortest = last;
             } else {
@@ -172,11 +172,11 @@ final class Cutover {
         return isComplete;
     }
 
-    /** Runs the last round, and returns whether the source was idle meanwhile. */
+    /** Runs the last pass, and returns whether the source was idle meanwhile. */
     private boolean verify(Reconciler reconciler, Replayer replayer, boolean isPaused) {
         reconciler.catchUp();
         long before = replayer.changeCount(isPaused);
-        reconciler.round();
+        reconciler.pass();
         Map<Integer, String> differences = target.progress.retry(this::compareCounts);
         reconciler.catchUp();
         boolean wasIdle = replayer.changeCount(isPaused) == before;

@@ -102,7 +102,7 @@ final class Databases {
     }
 
     /** Names the source's databases with keys that are left out, or fails if that may be a slip. */
-    void checkOmitted(Collection<Integer> filled, Progress progress) {
+    void checkOmitted(Collection<Integer> filled, ProgressReporter progress) {
         String omitted =
                 filled.stream()
                         .filter(database -> !includes(database))

@@ -13,7 +13,7 @@ final class Destination {
     final Deployment deployment;
     final Databases databases;
     final Clocks clocks;
-    final Progress progress;
+    final ProgressReporter progress;
     final Report report;
     final boolean hasFieldDeadlines;
     final boolean hasHyperLogLog;
@@ -26,7 +26,7 @@ final class Destination {
             Deployment deployment,
             Databases databases,
             Clocks clocks,
-            Progress progress,
+            ProgressReporter progress,
             Report report) {
         this.databases = databases;
         this.deployment = deployment;

@@ -25,7 +25,7 @@ final class Follower {
     private static final long CHANGED_KEYS_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** The rest after a round is this much longer than the round, to spare the source. */
+    /** The rest after a pass is this much longer than the pass, to spare the source. */
     private static final int REST_FACTOR = 3;
 
     private static final Duration REST_MIN = Duration.ofSeconds(1);
@@ -33,7 +33,7 @@ final class Follower {
     private final Migration migration;
     private final Login login;
     private final Deployment source;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final CutoverRequest request;
     private final Destination target;
     private final Libraries libraries;
@@ -133,7 +133,7 @@ final class Follower {
                                                 changed.count(), "changed key", "changed keys"),
                                         refused.status());
         progress.describe(status);
-        reconciler.round();
+        reconciler.pass();
         progress.say(status.get());
         if (target.report.hasProblems()) {
             progress.warn(
@@ -174,7 +174,7 @@ final class Follower {
         for (long since = Pace.REAL.nanos(); !request.isMade(); Pace.REAL.pause()) {
             reconciler.catchUp();
             if (Pace.REAL.hasPassed(rest, since)) {
-                rest = REST_MIN.plus(reconciler.round().multipliedBy(REST_FACTOR));
+                rest = REST_MIN.plus(reconciler.pass().multipliedBy(REST_FACTOR));
                 since = Pace.REAL.nanos();
             }
         }

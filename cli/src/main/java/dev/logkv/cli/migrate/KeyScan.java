@@ -22,9 +22,9 @@ final class KeyScan {
     private static final int RESTARTS_MAX = 5;
 
     private final Deployment deployment;
-    private final Progress progress;
+    private final ProgressReporter progress;
 
-    KeyScan(Deployment deployment, Progress progress) {
+    KeyScan(Deployment deployment, ProgressReporter progress) {
         this.deployment = deployment;
         this.progress = progress;
     }

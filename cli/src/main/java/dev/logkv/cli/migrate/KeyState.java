@@ -53,7 +53,8 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
     }
 
     /** Returns a key in RDB form. */
-    static KeyState saved(byte[] name, long deadline, @Nullable RdbValue saved, Progress progress) {
+    static KeyState saved(
+            byte[] name, long deadline, @Nullable RdbValue saved, ProgressReporter progress) {
         Value value =
                 switch (saved) {
                     case null -> null;

@@ -33,12 +33,12 @@ final class MasterLink {
 
     private final Deployment source;
     private final Inventory inventory;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Report report;
     private final State first;
 
     /** Checks the source before the copy. */
-    MasterLink(Deployment source, Progress progress, Report report) {
+    MasterLink(Deployment source, ProgressReporter progress, Report report) {
         this.source = source;
         this.progress = progress;
         this.report = report;

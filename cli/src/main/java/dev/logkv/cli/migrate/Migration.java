@@ -21,7 +21,7 @@ final class Migration implements AutoCloseable {
 
     final Deployment target;
     final Databases databases;
-    final Progress progress;
+    final ProgressReporter progress;
     final Report report;
     final Duration timeout;
     final boolean replaces;
@@ -42,7 +42,7 @@ final class Migration implements AutoCloseable {
         this.timeout = timeout;
         this.replaces = replaces;
         to = new Inventory(this.target);
-        progress = new Progress(streams, isQuiet, timeout);
+        progress = new ProgressReporter(streams, isQuiet, timeout);
         report = new Report(progress);
     }
 

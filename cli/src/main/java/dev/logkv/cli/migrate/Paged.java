@@ -18,12 +18,12 @@ final class Paged<T> {
 
     private final Source<T> source;
     private final Pager pager;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Deque<T> page = new ArrayDeque<>();
     private @Nullable T last;
     private boolean isLastPage;
 
-    Paged(Pager pager, Progress progress, Source<T> source) {
+    Paged(Pager pager, ProgressReporter progress, Source<T> source) {
         this.pager = pager;
         this.progress = progress;
         this.source = source;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies the changed keys while the source is busy, and copies those again that differ. */
 final class Reconciler {
-    /** Collections of this many elements take too long to compare in every round. */
+    /** Collections of this many elements take too long to compare in every pass. */
     private static final long LARGE_COUNT = 20_000;
 
     private final Destination target;
@@ -46,7 +46,7 @@ final class Reconciler {
     }
 
     /** Catches up, verifies the keys that have changed until then, and returns how long it took. */
-    Duration round() {
+    Duration pass() {
         long startNanos = Pace.REAL.nanos();
         lengthCheckedCount = 0;
         catchUp();
@@ -69,7 +69,7 @@ final class Reconciler {
         return recopiedCount;
     }
 
-    /** Returns how many keys the last round has compared only by length and deadline. */
+    /** Returns how many keys the last pass has compared only by length and deadline. */
     long lengthCheckedCount() {
         return lengthCheckedCount;
     }

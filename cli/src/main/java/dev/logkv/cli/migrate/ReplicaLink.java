@@ -33,7 +33,7 @@ final class ReplicaLink implements AutoCloseable {
 
     private final Login login;
     private final Duration timeout;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Spool spool = new Spool();
     private final Thread receiver =
             Thread.ofPlatform().name("logkv-replica").daemon().unstarted(this::receive);
@@ -47,7 +47,7 @@ final class ReplicaLink implements AutoCloseable {
     private volatile @Nullable RuntimeException failure;
     private volatile @Nullable OutOfMemoryError shortage;
 
-    ReplicaLink(Login login, Duration timeout, Progress progress) {
+    ReplicaLink(Login login, Duration timeout, ProgressReporter progress) {
         this.login = login;
         this.timeout = timeout;
         this.progress = progress;

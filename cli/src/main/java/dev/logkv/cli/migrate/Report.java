@@ -58,7 +58,7 @@ final class Report {
     /**
      * What happened after the snapshot of {@code --follow}.
      *
-     * @param lengthCheckedKeys the large keys that the last round has compared only by length
+     * @param lengthCheckedKeys the large keys that the last pass has compared only by length
      */
     record Following(
             long commands,
@@ -69,7 +69,7 @@ final class Report {
 
     private record Mark(Kind kind, UUID subject) {}
 
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final long startNanos = System.nanoTime();
     private final List<Problem> listed = new ArrayList<>();
     private final Set<Mark> reported = new HashSet<>();
@@ -81,7 +81,7 @@ final class Report {
     long clockShiftMillis;
     @Nullable Following following;
 
-    Report(Progress progress) {
+    Report(ProgressReporter progress) {
         this.progress = progress;
     }
 

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** A stream of a snapshot or of a payload. */
 final class SavedStream implements StreamView {
     private final RdbStream stream;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Map<Group, RdbGroup> groups = new TreeMap<>(Comparator.comparing(Group::name));
 
-    SavedStream(RdbStream stream, Progress progress) {
+    SavedStream(RdbStream stream, ProgressReporter progress) {
         this.stream = stream;
         this.progress = progress;
         for (RdbGroup group : stream.groups()) {

@@ -22,7 +22,7 @@ final class ScanCopy {
     private final Databases databases;
     private final Inventory from;
     private final Inventory to;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Report report;
 
     ScanCopy(Migration migration, Login login) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ScannedKeys {
 
     /** Values with fewer elements than this are small. */
-    private static final int HEAD_COUNT = 512;
+    private static final int PREVIEW_COUNT = 512;
 
     /** A key with the reply to {@code TYPE}. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -34,14 +34,14 @@ final class ScannedKeys {
     }
 
     /** What a pipeline has read of a key: its whole value, unless that is null. */
-    private record Head(TypedKey key, @Nullable Page whole, Reply deadline) {}
+    private record Preview(TypedKey key, @Nullable Page whole, Reply deadline) {}
 
     private final Deployment source;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final KeyReader reader;
     private final Pager pager = new Pager();
 
-    ScannedKeys(Deployment source, int database, Progress progress) {
+    ScannedKeys(Deployment source, int database, ProgressReporter progress) {
         this.source = source;
         this.progress = progress;
         reader = new KeyReader(source, new Inventory(source).mayHaveExpiringFields(database));
@@ -76,10 +76,10 @@ final class ScannedKeys {
         long sum = 0;
         for (int done = 0; done < keys.size(); ) {
             List<TypedKey> rest = keys.subList(done, keys.size());
-            List<Head> heads = progress.retry(() -> firstHeads(rest));
+            List<Preview> previews = progress.retry(() -> firstPreviews(rest));
             List<KeyState> small = new ArrayList<>();
-            for (Head head : heads) {
-                KeyState key = state(head);
+            for (Preview preview : previews) {
+                KeyState key = state(preview);
                 if (key.isOnePage()) {
                     small.add(key);
                 } else if (key.value() != null) {
@@ -87,54 +87,56 @@ final class ScannedKeys {
                 }
             }
             sum += visitor.applyAsLong(small);
-            done += heads.size();
-            progress.advance(heads.size());
+            done += previews.size();
+            progress.advance(previews.size());
         }
         return sum;
     }
 
     /** Reads as many keys as their sizes allow. */
-    private List<Head> firstHeads(List<TypedKey> keys) {
+    private List<Preview> firstPreviews(List<TypedKey> keys) {
         try {
-            return pager.next(count -> heads(keys.subList(0, Math.min(count, keys.size())), true));
+            return pager.next(
+                    count -> previews(keys.subList(0, Math.min(count, keys.size())), true));
         } catch (Refusal _) {
-            return heads(keys.subList(0, 1), false); // its first page is too large
+            return previews(keys.subList(0, 1), false); // its first page is too large
         }
     }
 
     /** The deadline comes last, so that it reveals a key that expired before its value was read. */
-    private List<Head> heads(List<TypedKey> keys, boolean withValues) {
+    private List<Preview> previews(List<TypedKey> keys, boolean withValues) {
         List<Request> requests = new ArrayList<>();
         for (TypedKey key : keys) {
             ValueType type = key.valueType();
             if (type != null && withValues) {
-                requests.add(type.read(key.name(), ValueType.START, HEAD_COUNT));
+                requests.add(type.read(key.name(), ValueType.START, PREVIEW_COUNT));
             }
             requests.addAll(reader.askDeadline(key.name()));
         }
         Iterator<Reply> replies = source.run(requests, withValues ? pager : null).iterator();
-        List<Head> heads = new ArrayList<>();
+        List<Preview> previews = new ArrayList<>();
         for (TypedKey key : keys) {
             ValueType type = key.valueType();
             Page whole = type != null && withValues ? whole(type, replies.next()) : null;
-            heads.add(new Head(key, whole, reader.readDeadline(replies)));
+            previews.add(new Preview(key, whole, reader.readDeadline(replies)));
         }
-        addFieldDeadlines(heads);
-        return heads;
+        addFieldDeadlines(previews);
+        return previews;
     }
 
     /** An error is left to the reader of large values, which can ask for smaller pages. */
     private static @Nullable Page whole(ValueType type, Reply reply) {
-        Page page = reply.refusal() == null ? type.page(reply, ValueType.START, HEAD_COUNT) : null;
+        Page page =
+                reply.refusal() == null ? type.page(reply, ValueType.START, PREVIEW_COUNT) : null;
         return page != null && page.next() == null ? page : null;
     }
 
-    private void addFieldDeadlines(List<Head> heads) {
+    private void addFieldDeadlines(List<Preview> previews) {
         Map<Integer, Page> hashes = new TreeMap<>();
         List<Request> requests = new ArrayList<>();
-        for (int i = 0; i < heads.size(); i++) {
-            TypedKey key = heads.get(i).key();
-            Page page = heads.get(i).whole();
+        for (int i = 0; i < previews.size(); i++) {
+            TypedKey key = previews.get(i).key();
+            Page page = previews.get(i).whole();
             if (page != null
                     && !page.items().isEmpty()
                     && reader.readsFieldDeadlines(key.valueType())) {
@@ -147,30 +149,32 @@ final class ScannedKeys {
                 (i, page) -> {
                     Reply reply = replies.next();
                     Page whole = reply.refusal() == null ? FieldDeadlines.with(page, reply) : null;
-                    heads.set(i, new Head(heads.get(i).key(), whole, heads.get(i).deadline()));
+                    previews.set(
+                            i,
+                            new Preview(previews.get(i).key(), whole, previews.get(i).deadline()));
                 });
     }
 
-    private KeyState state(Head head) {
-        byte[] name = head.key().name();
+    private KeyState state(Preview preview) {
+        byte[] name = preview.key().name();
         try {
-            long deadline = head.deadline().number();
+            long deadline = preview.deadline().number();
             return new KeyState(
-                    name, deadline, deadline == Clocks.ABSENT ? null : value(head), reader);
+                    name, deadline, deadline == Clocks.ABSENT ? null : value(preview), reader);
         } catch (Refusal e) {
             return new KeyState(name, Clocks.NEVER, new Unreadable(e), reader);
         }
     }
 
-    private KeyState.Value value(Head head) {
-        byte[] name = head.key().name();
-        ValueType type = head.key().valueType();
+    private KeyState.Value value(Preview preview) {
+        byte[] name = preview.key().name();
+        ValueType type = preview.key().valueType();
         if (type == null) {
-            return head.key().is("stream")
+            return preview.key().is("stream")
                     ? new KeyState.Stream(new StreamReader(source, name, progress))
-                    : Unreadable.ofType(head.key().type().text());
+                    : Unreadable.ofType(preview.key().type().text());
         }
-        Page whole = head.whole();
+        Page whole = preview.whole();
         boolean mayExpire = reader.readsFieldDeadlines(type);
         if (whole != null) {
             long length = type.extent(whole.items());

@@ -26,7 +26,7 @@ final class Snapshot {
 
     private final MemorySegment content;
     private final Databases databases;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private final Set<Integer> filledDatabases = new TreeSet<>();
     private final List<byte[]> libraries = new ArrayList<>();
     private final Set<RdbFile.ModuleState> modules = new LinkedHashSet<>();
@@ -40,7 +40,7 @@ final class Snapshot {
      *
      * @param name for messages
      */
-    Snapshot(MemorySegment content, String name, Databases databases, Progress progress) {
+    Snapshot(MemorySegment content, String name, Databases databases, ProgressReporter progress) {
         this.databases = databases;
         this.content = content;
         this.progress = progress;

@@ -37,11 +37,15 @@ final class SourceProbe implements AutoCloseable {
     private final Deployment source;
     private final KeyReader reader;
     private final ReplicaLink link;
-    private final Progress progress;
+    private final ProgressReporter progress;
     private @Nullable Node node;
 
     SourceProbe(
-            Login login, Duration timeout, Deployment source, ReplicaLink link, Progress progress) {
+            Login login,
+            Duration timeout,
+            Deployment source,
+            ReplicaLink link,
+            ProgressReporter progress) {
         this.progress = progress;
         this.login = login;
         this.timeout = timeout;

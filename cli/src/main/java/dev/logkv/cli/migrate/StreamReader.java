@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamReader implements StreamView {
     private final Deployment side;
     private final byte[] key;
-    private final Progress progress;
+    private final ProgressReporter progress;
 
-    StreamReader(Deployment side, byte[] key, Progress progress) {
+    StreamReader(Deployment side, byte[] key, ProgressReporter progress) {
         this.side = side;
         this.key = key;
         this.progress = progress;

@@ -118,7 +118,7 @@ final class Importer {
             }
         }
         byte[] key = checked(records, records.key());
-        key = guard == null ? key : guard.admit(records::place, key);
+        key = guard == null ? key : guard.keyFor(records::place, key);
         if (key == null) {
             leftOut++;
             return leftOut % BATCH_RECORDS_MAX == 0;

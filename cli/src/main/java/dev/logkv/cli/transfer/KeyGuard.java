@@ -75,7 +75,7 @@ final class KeyGuard {
      *
      * @throws BadRecordException if the rule refuses the duplicate
      */
-    byte @Nullable [] admit(Supplier<String> place, byte[] key) throws BadRecordException {
+    byte @Nullable [] keyFor(Supplier<String> place, byte[] key) throws BadRecordException {
         if (!isTaken(key)) {
             return key;
         }

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Tests the queue of changed keys beyond its memory. */
 class ChangedKeysTest {
     @Test
-    void drain_whileKeysAreAddedAgain_visitsEachOncePerRound() throws IOException {
+    void drain_whileKeysAreAddedAgain_visitsEachOncePerPass() throws IOException {
         List<KeyName> keys =
                 IntStream.range(0, 1200).mapToObj(i -> new KeyName(i, new byte[i % 50])).toList();
         try (var changed = new ChangedKeys(1000)) {
             keys.forEach(changed::add);
-            for (int round = 0; round < 2; round++) {
+            for (int pass = 0; pass < 2; pass++) {
                 List<KeyName> visited = new ArrayList<>();
                 changed.drain(
                         batch -> {

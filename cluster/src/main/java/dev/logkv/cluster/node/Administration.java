@@ -47,25 +47,25 @@ final class Administration {
     private final Peers peers;
     private final NodeClock clock;
     private final IntFunction<@Nullable ShardReplica> replicas;
-    private final Consumer<Placement> adopter;
+    private final Consumer<Placement> onPlacement;
 
     /**
      * Creates the administration of a node.
      *
      * @param replicas returns the node's running replica of a shard, or null
-     * @param adopter is given committed placements, which may be old
+     * @param onPlacement is given committed placements, which may be old
      */
     Administration(
             ClusterView view,
             Peers peers,
             NodeClock clock,
             IntFunction<@Nullable ShardReplica> replicas,
-            Consumer<Placement> adopter) {
+            Consumer<Placement> onPlacement) {
         this.view = view;
         this.peers = peers;
         this.clock = clock;
         this.replicas = replicas;
-        this.adopter = adopter;
+        this.onPlacement = onPlacement;
     }
 
     /** Serves the requests. The supplier measures the shards' sizes. */
@@ -94,7 +94,7 @@ final class Administration {
                                         planner.weighing(sizes.get()).rebalance(), "")));
     }
 
-    /** Asks a member to admit a node. Returns the placement that has it. */
+    /** Asks a member to add a node. Returns the placement that has it. */
     static Placement requestJoin(
             PeerNetwork network, String member, String id, NodeAddress address, String zone) {
         return Placement.decode(
@@ -170,10 +170,10 @@ final class Administration {
             return;
         }
         // Its proposer may have given up or crashed before it was committed.
-        adopter.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
+        onPlacement.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
         changeIfNeeded(this::tidy);
         var repair = new AtomicReference<@Nullable String>();
-        Predicate<String> isLost = id -> view.progress().silentMillis(id) >= repairAfter.toMillis();
+        Predicate<String> isLost = id -> view.tracker().silentMillis(id) >= repairAfter.toMillis();
         changeIfNeeded(
                 planner -> repair.set(planner.repair(isLost, this::roomBytes, this::shardBytes)));
         if (repair.get() != null) {
@@ -253,7 +253,7 @@ final class Administration {
                     "the cluster has been upgraded, and admits no node of an earlier release");
         }
         if (isForwarded) {
-            admit(id, address, zone);
+            addMember(id, address, zone);
         } else {
             ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true, zone));
         }
@@ -261,7 +261,7 @@ final class Administration {
     }
 
     /** A member that no other can reach would only weaken its shards. */
-    private void admit(String id, NodeAddress address, String zone) {
+    private void addMember(String id, NodeAddress address, String zone) {
         String answering;
         try {
             answering = Hello.of(peers.network(), address.forNodes()).id();
@@ -292,7 +292,7 @@ final class Administration {
         Consumer<Planner> recovery =
                 planner -> LostMajority.recover(planner, view.reports(), shard, survivor);
         if (shard == 0) {
-            adopter.accept(plan(view.placement(), recovery));
+            onPlacement.accept(plan(view.placement(), recovery));
         } else {
             change(recovery);
         }
@@ -335,7 +335,7 @@ final class Administration {
                             return peers.network()
                                     .call(member.address().forNodes(), method, request);
                         });
-        adopter.accept(Placement.decode(reply.getArray()));
+        onPlacement.accept(Placement.decode(reply.getArray()));
         return method == PeerNetwork.Method.JOIN ? reply : new Decoder(reply.getArray(), "a reply");
     }
 
@@ -348,7 +348,7 @@ final class Administration {
         Placement current = Objects.requireNonNull(ReplicaStore.placement(replica.store()));
         Placement next = plan(current, change);
         replica.commitAndWait(next.equals(current) ? new Entry.Barrier() : new Entry.Place(next));
-        adopter.accept(next);
+        onPlacement.accept(next);
     }
 
     private Placement plan(Placement current, Consumer<Planner> change) {

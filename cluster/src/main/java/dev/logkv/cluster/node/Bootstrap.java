@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes an empty node a member of its peers' cluster, which it founds with them if there is none.
  *
- * <p>Only the first peer founds, and only after two rounds in a row in which all peers have
- * answered as empty, with the same ids and the same intent. A node stops answering as empty
- * <i>before</i> it asks to become a member, and an id that has been a member's is never empty
- * again. Between those rounds there was thus an instant at which no peer had a cluster or was about
- * to get one.
+ * <p>Only the first peer founds, and only after two polls in a row in which all peers have answered
+ * as empty, with the same ids and the same intent. A node stops answering as empty <i>before</i> it
+ * asks to become a member, and an id that has been a member's is never empty again. Between those
+ * polls there was thus an instant at which no peer had a cluster or was about to get one.
  *
  * <p>A cluster may also live on in nodes that are not listed. They keep asking all members for
  * reports, so the founder first waits, and a peer that gets such a request does not answer as

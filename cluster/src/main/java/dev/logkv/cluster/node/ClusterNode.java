@@ -113,10 +113,19 @@ final class ClusterNode implements Cluster, ReplicaListener {
         problems = new Problems(clock);
         disk = new DiskProbe(directory, view, clock);
         reporter = new Reporter(view, shards, disk, clock, policy.zone());
-        gossip = new Gossip(view, peers, raft, clock, reporter::next, this::adopt, this::changed);
+        gossip =
+                new Gossip(
+                        view,
+                        peers,
+                        raft,
+                        clock,
+                        reporter::next,
+                        this::applyPlacement,
+                        this::changed);
         growth = new Growth(view, peers, directory, resources.clones(), this::replica);
         broadcast = new Broadcast(view, peers, clock);
-        administration = new Administration(view, peers, clock, this::replica, this::adopt);
+        administration =
+                new Administration(view, peers, clock, this::replica, this::applyPlacement);
         snapshots =
                 new SnapshotSource(
                         directory.node().resolve("outgoing"), this::replica, peers, view, clock);
@@ -279,7 +288,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     }
 
     /** Learns of a committed placement. An old one is ignored. */
-    synchronized void adopt(Placement next) {
+    synchronized void applyPlacement(Placement next) {
         if (next.version() <= view.placement().version() || hasEnded.get()) {
             return;
         }
@@ -333,7 +342,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         reports.retain(current);
         reports.add(report);
         view.clocks().retain(reports::isHeard);
-        view.progress().update(current);
+        view.tracker().update(current);
         if (hasChanged
                 || clock.nanos() - exchangedNanos
                         >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {

@@ -107,7 +107,7 @@ final class DiskProbe implements AutoCloseable {
         Report own = view.reports().last(view.id());
         var text = new StringBuilder();
         for (Report.Copy copy : own == null ? List.<Report.Copy>of() : own.copies()) {
-            OptionalLong behind = view.progress().behindMillis(view.id(), copy.shard());
+            OptionalLong behind = view.tracker().behindMillis(view.id(), copy.shard());
             long millis = behind.isPresent() ? clock.millis() - behind.getAsLong() : 0;
             text.append(String.format(Locale.ROOT, "%3d %15d\n", copy.shard(), millis));
         }

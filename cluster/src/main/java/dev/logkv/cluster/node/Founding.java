@@ -48,7 +48,7 @@ final class Founding {
         return identity;
     }
 
-    /** Records that the cluster has admitted a node. */
+    /** Records that the cluster has added a node. */
     static Identity join(NodeDirectory directory, Identity identity, Placement placement)
             throws IOException {
         directory.becomeMember(identity, placement);

@@ -51,7 +51,7 @@ final class Gossip {
     private final RaftHost raft;
     private final NodeClock clock;
     private final Supplier<Report> own;
-    private final Consumer<Placement> adopter;
+    private final Consumer<Placement> onPlacement;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
 
     /** The members for which there is news since their request in flight was sent. */
@@ -66,7 +66,7 @@ final class Gossip {
      * Creates the gossip of a node.
      *
      * @param own makes a current report of this node
-     * @param adopter is given the newer placements that others send
+     * @param onPlacement is given the newer placements that others send
      * @param onNews learns that another node has a newer placement, which the next exchange fetches
      */
     Gossip(
@@ -75,7 +75,7 @@ final class Gossip {
             RaftHost raft,
             NodeClock clock,
             Supplier<Report> own,
-            Consumer<Placement> adopter,
+            Consumer<Placement> onPlacement,
             Runnable onNews) {
         this.onNews = onNews;
         this.view = view;
@@ -83,7 +83,7 @@ final class Gossip {
         this.raft = raft;
         this.clock = clock;
         this.own = own;
-        this.adopter = adopter;
+        this.onPlacement = onPlacement;
     }
 
     /** Returns a {@code REPORT} request from no member, which its receiver only answers. */
@@ -221,7 +221,7 @@ final class Gossip {
             }
         }
         if (newer != null) {
-            adopter.accept(Placement.decode(newer));
+            onPlacement.accept(Placement.decode(newer));
         }
         if (!isAsked) {
             if (!member.isLeaving()) { // or else its successor answers, as expected

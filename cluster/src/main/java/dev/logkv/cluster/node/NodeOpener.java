@@ -182,7 +182,8 @@ public final class NodeOpener {
     private static int prepare(NodeSettings settings) {
         if (settings.start() instanceof NodeSettings.Found(int shards)) {
             checkHeap(shards);
-            return StoreAdoption.forFounding(settings.directory(), shards, settings.preparer());
+            return DirectoryConversion.forFounding(
+                    settings.directory(), shards, settings.preparer());
         }
         if (settings.start() instanceof NodeSettings.Bootstrap peers) {
             checkHeap(
@@ -190,7 +191,7 @@ public final class NodeOpener {
                             peers.shards(),
                             Math.ceilDiv(3 * peers.shards(), peers.peers().size())));
         }
-        StoreAdoption.forJoining(settings.directory());
+        DirectoryConversion.forJoining(settings.directory());
         return 0;
     }
 

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Founds a new cluster from the directory of a node whose cluster has lost its majority for good.
  *
  * <p>All entries of the Raft logs are applied, since an acknowledged write may be only there. Some
- * may never have been committed, so the stores must not return to the old cluster. A progress file
- * is therefore written first, and the node does not start otherwise while it exists. The same call
- * resumes after a crash.
+ * may never have been committed, so the stores must not return to the old cluster. A file with the
+ * {@link Stage} is therefore written first, and the node does not start otherwise while it exists.
+ * The same call resumes after a crash.
  */
 final class Recovery {
     /** The file by which the operator gives up a shard of which no copy is left. */
@@ -45,14 +45,14 @@ final class Recovery {
      * @param placement of the old cluster
      * @param isReplayed whether the stores have all entries durably, so that the logs may be gone
      */
-    record Progress(Placement placement, boolean isReplayed) {
+    record Stage(Placement placement, boolean isReplayed) {
         byte[] encode() {
             return new Encoder().putArray(placement.encode()).putBoolean(isReplayed).toBytes();
         }
 
-        static Progress decode(byte[] bytes) {
+        static Stage decode(byte[] bytes) {
             var in = new Decoder(bytes, "the progress of a recovery");
-            return new Progress(Placement.decode(in.getArray()), in.getBoolean());
+            return new Stage(Placement.decode(in.getArray()), in.getBoolean());
         }
     }
 
@@ -77,7 +77,7 @@ final class Recovery {
      * @throws IllegalStateException if a recovery has begun and has not founded its cluster
      */
     static void checkFinished(NodeDirectory directory, Identity recorded) throws IOException {
-        if (progress(directory, recorded) != null) {
+        if (stage(directory, recorded) != null) {
             throw new IllegalStateException(
                     "the recovery of %s was interrupted; start the node with --cluster-recover %s"
                             .formatted(directory.root(), recorded.cluster()));
@@ -97,15 +97,15 @@ final class Recovery {
                     "%s belongs to the cluster %s, not to '%s'. Give that id to recover it; after a recovery, start the node without --cluster-recover"
                             .formatted(directory.root(), recorded.cluster(), cluster));
         }
-        Progress progress = progress(directory, recorded);
-        if (progress == null || !progress.isReplayed()) {
+        Stage stage = stage(directory, recorded);
+        if (stage == null || !stage.isReplayed()) {
             Placement old = directory.placement();
             checkStopped(old, recorded, network);
             checkShards(old);
-            save(new Progress(old, false));
-            progress = save(new Progress(replayAll(old), true));
+            save(new Stage(old, false));
+            stage = save(new Stage(replayAll(old), true));
         }
-        Placement old = progress.placement();
+        Placement old = stage.placement();
         for (int index = 0; index < old.replicas().size(); index++) {
             Files.deleteIfExists(directory.shard(old.shard(index)).root().resolve(ABANDONED));
         }
@@ -128,19 +128,19 @@ final class Recovery {
     }
 
     /** Returns null if no recovery of this cluster has begun. The file may be an earlier one's. */
-    private static @Nullable Progress progress(NodeDirectory directory, Identity recorded)
+    private static @Nullable Stage stage(NodeDirectory directory, Identity recorded)
             throws IOException {
         byte[] bytes = DurableFiles.read(file(directory));
-        Progress progress = bytes == null ? null : Progress.decode(bytes);
-        return progress != null && progress.placement().cluster().equals(recorded.cluster())
-                ? progress
+        Stage stage = bytes == null ? null : Stage.decode(bytes);
+        return stage != null && stage.placement().cluster().equals(recorded.cluster())
+                ? stage
                 : null;
     }
 
-    private Progress save(Progress progress) throws IOException {
-        DurableFiles.write(file(directory), progress.encode());
+    private Stage save(Stage stage) throws IOException {
+        DurableFiles.write(file(directory), stage.encode());
         crashPoint.run();
-        return progress;
+        return stage;
     }
 
     private static Path file(NodeDirectory directory) {

@@ -184,7 +184,7 @@ final class TopologyView {
                                     : best.lags().getOrDefault(id, estimate),
                             last == null ? 0 : last.bytes(),
                             copy == null ? 0 : copy.snapshotBytes(),
-                            view.progress().isCurrent(id, shard)));
+                            view.tracker().isCurrent(id, shard)));
         }
         return List.copyOf(copies);
     }

@@ -8,9 +8,9 @@
  * leaves it as it was. The identity file is the commit point of founding and joining: it is written
  * last, and until it exists the same command can be repeated. The id in it is random, so a node
  * that has lost its disk returns as a stranger and never as a voter that has forgotten its votes.
- * {@code StoreAdoption} and {@code Recovery} change existing data, so each first writes a file that
- * keeps the directory from being opened in the old way. {@code Bootstrap} argues why peers found
- * only one cluster.
+ * {@code DirectoryConversion} and {@code Recovery} change existing data, so each first writes a
+ * file that keeps the directory from being opened in the old way. {@code Bootstrap} argues why
+ * peers found only one cluster.
  *
  * <h2>Running</h2>
  *
@@ -35,7 +35,7 @@
  *   <li>The two {@code logkv-cluster-admin} threads do what may block: the operator's requests,
  *       digests and periodic cleaning.
  *   <li>gRPC's threads answer other nodes and receive their replies. They update the reports and
- *       clocks, and adopt placements, which {@code ClusterNode} serializes and stores before it
+ *       clocks, and apply placements, which {@code ClusterNode} serializes and stores before it
  *       publishes them.
  *   <li>{@code logkv-cluster-disk} times an fsync every second.
  *   <li>{@code logkv-shard-N} runs each replica; see {@link dev.logkv.cluster.replica}.

@@ -12,7 +12,7 @@ public final class ClusterView {
     private final NodeClock clock;
     private final Reports reports;
     private final Clocks clocks;
-    private final Progress progress;
+    private final ReplicaTracker tracker;
     private final FsyncLatency fsyncs;
     private volatile Placement placement;
     private volatile boolean isStopping;
@@ -23,7 +23,7 @@ public final class ClusterView {
         this.clock = clock;
         reports = new Reports(clock);
         clocks = new Clocks(clock);
-        progress = new Progress(reports, clock);
+        tracker = new ReplicaTracker(reports, clock);
         fsyncs = new FsyncLatency(clock);
     }
 
@@ -44,8 +44,8 @@ public final class ClusterView {
         return clocks;
     }
 
-    public Progress progress() {
-        return progress;
+    public ReplicaTracker tracker() {
+        return tracker;
     }
 
     public FsyncLatency fsyncs() {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * the voters or a founding, and would last until the lost leader returned. Not thread-safe.
  *
  * <p>In the first, a replica is a voter but waits for a heartbeat before it votes; it is given one.
- * In the second, it refuses the only eligible candidate, of whose admission it has not heard. Only
+ * In the second, it refuses the only eligible candidate, of whose membership it has not heard. Only
  * a leader could send it that entry, so it takes a snapshot from another replica instead, which
  * carries the configuration. So does a founding voter whose log is still empty, since a candidate
  * with committed entries ignores its vote.
@@ -38,7 +38,7 @@ final class Stalemate {
 
     /**
      * Lets the replica vote if the others count on it. Returns true if it needs a snapshot for
-     * that, because it refuses a candidate of whose admission it has not heard.
+     * that, because it refuses a candidate of whose membership it has not heard.
      */
     boolean step() {
         if (view.reports().leader(replica.shard()) != null) {

@@ -22,7 +22,7 @@ final class Watchdog {
     /** A leader that has waited this long for an entry steps down. */
     private static final long STUCK_MILLIS_MIN = 4_000;
 
-    /** A round of votes takes up to this many fsyncs. */
+    /** An election takes up to this many fsyncs. */
     private static final int ELECTION_FSYNCS = 4;
 
     private static final long TIMEOUT_MILLIS_MAX = 20_000;

@@ -44,12 +44,12 @@ class BadPeerTest {
             var planner = new Planner(node.view().placement(), _ -> true);
             planner.join("other", new NodeAddress("db_4", 1, 2), "");
             Placement stored = planner.result();
-            node.cluster().adopt(stored);
+            node.cluster().applyPlacement(stored);
             node.close();
             node.restart();
 
             node.cluster()
-                    .adopt(
+                    .applyPlacement(
                             new Placement(
                                     stored.cluster(),
                                     9,
@@ -57,7 +57,7 @@ class BadPeerTest {
                                     List.of(List.of()),
                                     Map.of()));
             node.cluster()
-                    .adopt(
+                    .applyPlacement(
                             new Placement(
                                     stored.cluster(), 9, stored.members(), List.of(), Map.of()));
             cluster.put(0, "key", "v");

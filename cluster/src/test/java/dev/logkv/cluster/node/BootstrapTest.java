@@ -45,7 +45,7 @@ class BootstrapTest {
     private static final int SHARDS = 2;
     private static final int STEPS = 10;
 
-    /** About one round of asking the peers, so that steps fall into all phases of a founding. */
+    /** About one poll of the peers, so that steps fall into all phases of a founding. */
     private static final Duration STEP_MAX = Duration.ofMillis(350);
 
     @TempDir Path root;
@@ -93,7 +93,7 @@ class BootstrapTest {
             nodes = List.of(new TestNode(root.resolve("a")), new TestNode(root.resolve("b")));
             var planner = new Planner(member.view().placement(), _ -> true);
             planner.join(Identity.newId(), nodes.getLast().address, "");
-            member.cluster().adopt(planner.result());
+            member.cluster().applyPlacement(planner.result());
 
             assertWaitsBecause(
                     "still has a member at this address",

@@ -136,7 +136,7 @@ class ClusterBackupTest {
     }
 
     private static void assertRefused(Path directory, String message) {
-        assertThatThrownBy(() -> StoreAdoption.forFounding(directory, 0, _ -> {}))
+        assertThatThrownBy(() -> DirectoryConversion.forFounding(directory, 0, _ -> {}))
                 .hasMessageContaining(message);
     }
 }

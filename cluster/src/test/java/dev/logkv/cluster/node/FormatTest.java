@@ -134,7 +134,7 @@ class FormatTest {
 
     @Test
     void marker_isAManifestHeaderOfAVersionThatNoReleaseReads() throws IOException {
-        StoreAdoption.forJoining(directory);
+        DirectoryConversion.forJoining(directory);
 
         byte[] marker = Files.readAllBytes(directory.resolve("999999999999.manifest"));
 
@@ -159,9 +159,9 @@ class FormatTest {
                 "01" + CLUSTER_HEX + "00000001 61" + ADDRESS_HEX);
         assertRecord(PLACEMENT, Placement::encode, Placement::decode, PLACEMENT_HEX);
         assertRecord(
-                new Recovery.Progress(PLACEMENT, true),
-                Recovery.Progress::encode,
-                Recovery.Progress::decode,
+                new Recovery.Stage(PLACEMENT, true),
+                Recovery.Stage::encode,
+                Recovery.Stage::decode,
                 "01" + NESTED_PLACEMENT_HEX + "01");
         assertRecord(
                 new Applied.Stored(

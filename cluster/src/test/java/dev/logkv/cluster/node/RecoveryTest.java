@@ -90,7 +90,7 @@ class RecoveryTest {
     void found_shardsWithRaftLogs_isRefusedAsItWouldLoseTheirWrites() throws IOException {
         DurableFiles.deleteTree(node.directory.resolve("node"));
 
-        assertThatThrownBy(() -> StoreAdoption.forFounding(node.directory, 0, _ -> {}))
+        assertThatThrownBy(() -> DirectoryConversion.forFounding(node.directory, 0, _ -> {}))
                 .hasMessageContaining("is a Raft log");
     }
 

@@ -165,7 +165,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
     public void assignOther() {
         var planner = new Planner(view().placement(), _ -> true);
         planner.join("other", new TestNode(directory).address, "");
-        cluster().adopt(planner.result());
+        cluster().applyPlacement(planner.result());
     }
 
     /** Removes a member, and waits until that is committed. */

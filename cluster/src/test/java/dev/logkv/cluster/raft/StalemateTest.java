@@ -26,7 +26,7 @@ class StalemateTest {
 
     @Test
     @Tag("long")
-    void election_voterHasMissedTheCandidatesAdmission_succeeds() {
+    void election_voterHasMissedTheCandidatesMembership_succeeds() {
         try (var cluster = new TestCluster(root, 1).grow(3)) {
             TestNode founder = cluster.put(0, "key", "value");
             TestNode absent = cluster.nodes.get(founder == cluster.nodes.get(1) ? 0 : 1);

@@ -99,9 +99,9 @@ final class RepairedCatalog {
         try (Arena arena = Arena.ofConfined()) {
             for (Map.Entry<BucketKey, Integer> entry : ids.entrySet()) {
                 byte[] key = entry.getKey().key();
-                byte[] bytes = new byte[Operation.HEAD_BYTES_MAX + key.length + Integer.BYTES];
+                byte[] bytes = new byte[Operation.HEADER_BYTES_MAX + key.length + Integer.BYTES];
                 int valueAt =
-                        Operation.writeHead(
+                        Operation.writeHeaderAndKey(
                                 bytes,
                                 0,
                                 OperationKind.PUT,

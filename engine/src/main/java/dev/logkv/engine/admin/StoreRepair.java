@@ -5,13 +5,13 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.compaction.Fate;
-import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
 import dev.logkv.engine.compaction.TableOutputs;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.ValueOutput;
 import dev.logkv.engine.compaction.ValueSettings;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.EntryCursor;
@@ -332,7 +332,8 @@ final class StoreRepair {
         Twins twins = new Twins(retention);
         try (StoredValues values = new StoredValues(source);
                 TableOutputs outputs =
-                        new TableOutputs(tools(), retention, output(values), Progress.free())) {
+                        new TableOutputs(
+                                tools(), retention, output(values), WorkControl.neverCancelled())) {
             for (boolean found = atEntry; found; found = merged.next()) {
                 Operation operation = merged.operation();
                 long sequence = merged.sequence();

@@ -92,12 +92,12 @@ public final class BackgroundBackup implements ContinuousBackup {
         this.isStandingBy = isReplica();
     }
 
-    /** Runs rounds until {@link #close}. */
+    /** Runs cycles until {@link #close}. */
     void run() {
         long pause = 0;
         while (!scheduler.await(stopping, pause)) {
             try {
-                pause = round();
+                pause = cycle();
             } catch (Throwable t) { // even its report has failed
                 unreported = t;
                 mustResume = true;
@@ -122,22 +122,22 @@ public final class BackgroundBackup implements ContinuousBackup {
     }
 
     /**
-     * Runs one round, and returns the milliseconds until the next. A simulation calls this instead
+     * Runs one cycle, and returns the milliseconds until the next. A simulation calls this instead
      * of starting the thread.
      */
-    public long round() {
-        return round(false);
+    public long cycle() {
+        return cycle(false);
     }
 
-    /** Runs the last round, and releases the repository. */
+    /** Runs the last cycle, and releases the repository. */
     public void finish() {
         if (!isAbandoned && !isFenced) {
-            round(true);
+            cycle(true);
         }
         closeFollower();
     }
 
-    private long round(boolean isLast) {
+    private long cycle(boolean isLast) {
         long began = scheduler.millis();
         try {
             scheduler.checkMemory();
@@ -225,7 +225,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                 current.resume();
                 mustResume = false;
             }
-            current.round(
+            current.cycle(
                     isLast,
                     (_, _) -> {
                         if (isAbandoned || (stopping.isDone() && current.isTailing())) {

@@ -137,7 +137,7 @@ final class BackupCatalog {
         Set<String> names = chunks();
         decoded.keySet().retainAll(names);
         var listing = new RepositoryListing.Builder();
-        try (Transfers transfers = store.transfers(Progress.none())) {
+        try (Transfers transfers = store.transfers(ProgressCounter.none())) {
             for (String name : names) {
                 StoredBackup known = decoded.get(name);
                 if (known != null) {

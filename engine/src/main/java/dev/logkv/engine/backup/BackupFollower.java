@@ -18,14 +18,14 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rounds of a continuous backup. Each extends the latest backup with the store's log, and makes
+ * The cycles of a continuous backup. Each extends the latest backup with the store's log, and makes
  * a new backup and prunes if that is due. The log is also copied meanwhile. Engine threads only;
  * not thread-safe.
  */
 final class BackupFollower implements AutoCloseable {
 
     /**
-     * What the rounds do.
+     * What the cycles do.
      *
      * @param keep the number of backups that are kept at any age
      * @param retention the age up to which all are kept. If null, only their number counts, and an
@@ -110,7 +110,7 @@ final class BackupFollower implements AutoCloseable {
     private OptionalLong forkMillis = OptionalLong.empty();
 
     /**
-     * Claims a repository that has admitted the store, and places a hold on the store's log.
+     * Claims a repository that has accepted the store, and places a hold on the store's log.
      *
      * @param repository is closed with this object, but not if this throws
      */
@@ -134,13 +134,13 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Runs one round. If a new backup fails, as on a corrupt table, later rounds still copy the log
+     * Runs one cycle. If a new backup fails, as on a corrupt table, later cycles still copy the log
      * until it is due again.
      *
      * @param isLast see {@link LogTail#copy}; no backup is then made unless the log has a gap
      * @param listener receives the progress of a new backup
      */
-    void round(boolean isLast, ProgressListener listener) throws IOException {
+    void cycle(boolean isLast, ProgressListener listener) throws IOException {
         long now = clock.millis();
         dueMillis =
                 Math.min(
@@ -190,7 +190,7 @@ final class BackupFollower implements AutoCloseable {
         return isBackupOwed;
     }
 
-    /** Returns whether the newest backup lacks objects, which the next round uploads. */
+    /** Returns whether the newest backup lacks objects, which the next cycle uploads. */
     boolean lacksObjects() {
         return lacksObjects;
     }
@@ -203,7 +203,7 @@ final class BackupFollower implements AutoCloseable {
                 .or(() -> Optional.ofNullable(repository.objects().deletionProblem()));
     }
 
-    /** Returns the messages that the caller logs and removes between rounds. */
+    /** Returns the messages that the caller logs and removes between cycles. */
     Queue<String> warnings() {
         return repository.objects().warnings;
     }
@@ -217,7 +217,7 @@ final class BackupFollower implements AutoCloseable {
         lapses = since.lapses;
     }
 
-    /** Ends the round if a replica is behind, or has been since the last fork. */
+    /** Ends the cycle if a replica is behind, or has been since the last fork. */
     private void checkCurrent() {
         ShardRole role = places.role();
         if (role != null && (role.isBehind() || role.replica().lapses() != lapses)) {
@@ -259,9 +259,9 @@ final class BackupFollower implements AutoCloseable {
     void resume() throws IOException {
         closeTail();
         RepositoryListing contents = repository.reload();
-        Ownership.Admitted admitted =
-                Takeover.admit(places, store, contents, clock.millis(), forkMillis);
-        StoredBackup previous = admitted.previous();
+        Ownership.Accepted accepted =
+                Takeover.accept(places, store, contents, clock.millis(), forkMillis);
+        StoredBackup previous = accepted.previous();
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
@@ -277,7 +277,7 @@ final class BackupFollower implements AutoCloseable {
                                 reach != null && forkMillis.isEmpty()
                                         ? previous
                                         : previous.asExtra(
-                                                contents.nextNumber(), admitted.lineage()));
+                                                contents.nextNumber(), accepted.lineage()));
             } catch (LogKVException.Corruption unreadable) {
                 // A new backup will show whether this is more than a gap.
             }
@@ -326,12 +326,12 @@ final class BackupFollower implements AutoCloseable {
         if (reach != null) {
             repository.reload();
             if (!repository.isSlowToList()) {
-                repository.objects().refresh(new Progress(copying(listener), 0));
+                repository.objects().refresh(new ProgressCounter(copying(listener), 0));
             }
         }
         if (hold.bytes() == 0) {
             // The store was replaced by a copy, or by an unrelated store that must not be modified.
-            Takeover.admit(places, store, repository.contents(), clock.millis(), forkMillis);
+            Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
             hold.begin(schedule.heldBytes, clock.millis());
         }
         checkCurrent();
@@ -389,14 +389,14 @@ final class BackupFollower implements AutoCloseable {
                         store,
                         repository,
                         repository.contents().backups().getLast());
-        deletion.finish(new Progress(copying(listener), 0));
+        deletion.finish(new ProgressCounter(copying(listener), 0));
         audit();
     }
 
     /** Compares the backups with the sweep's listing of the objects. */
     private void audit() throws IOException {
         if (repository.objects().isLocal()) {
-            repository.objects().refresh(Progress.none());
+            repository.objects().refresh(ProgressCounter.none());
         }
         auditedLosses = repository.catalog().chain().losses();
         long missing = repository.countMissing();
@@ -407,7 +407,7 @@ final class BackupFollower implements AutoCloseable {
                             "objects are missing or archived in "
                                     + places.site().text()
                                     + ", and are uploaded again");
-            closeTail(); // so that the next round makes a backup
+            closeTail(); // so that the next cycle makes a backup
         } else {
             String loss =
                     missing == 0

@@ -44,7 +44,7 @@ public final class BackupRepository {
     public static final String MISSING_KEY = "a key is missing: ";
 
     /** The pause between two polls of a followed store, in milliseconds. */
-    private static final long ROUND_MILLIS = 1_000;
+    private static final long CYCLE_MILLIS = 1_000;
 
     private static final String FOLLOW = "follow a store in";
     private static final String LIST = "list the backups in";
@@ -210,7 +210,7 @@ public final class BackupRepository {
         return backup;
     }
 
-    /** Returns a continuous backup whose rounds the caller runs. */
+    /** Returns a continuous backup whose cycles the caller runs. */
     public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy) {
         return call(
                 FOLLOW,
@@ -261,7 +261,7 @@ public final class BackupRepository {
                                 FOLLOW,
                                 listener,
                                 told -> {
-                                    follower.round(false, told);
+                                    follower.cycle(false, told);
                                     return follower.created();
                                 });
                 log(follower.warnings());
@@ -272,7 +272,7 @@ public final class BackupRepository {
                     }
                     return;
                 }
-                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS));
+                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(CYCLE_MILLIS));
             }
         } finally {
             call(
@@ -295,7 +295,7 @@ public final class BackupRepository {
                     store,
                     repository,
                     Takeover.prepare(places, store, repository, MANUAL, clock.millis()),
-                    new BackupFollower.Schedule(every, keep, null, heldBytes, ROUND_MILLIS));
+                    new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS));
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
             throw failure;
@@ -310,7 +310,7 @@ public final class BackupRepository {
             repository.claim(Takeover.prepare(places, store, repository, MANUAL, clock.millis()));
             if (repository.isSlowToList()) {
                 // A single backup has no later one that would replace missing objects.
-                repository.objects().refresh(Progress.none());
+                repository.objects().refresh(ProgressCounter.none());
             }
             long now = clock.millis();
             BackupWriter.Written written =
@@ -382,7 +382,7 @@ public final class BackupRepository {
                         repository.claimToPrune();
                         Backup.Pruned pruned =
                                 Sweep.prune(repository, keep, Long.MAX_VALUE)
-                                        .finish(Progress.none());
+                                        .finish(ProgressCounter.none());
                         String problem = repository.objects().deletionProblem();
                         if (problem != null) {
                             throw new IOException(problem);

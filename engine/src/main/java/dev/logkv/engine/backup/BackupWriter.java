@@ -43,7 +43,7 @@ final class BackupWriter {
     private final StoredState state;
     private final Repository repository;
     private final LogIntake logs;
-    private final Progress progress;
+    private final ProgressCounter progress;
     private long fileBytes;
 
     /**
@@ -65,7 +65,7 @@ final class BackupWriter {
             Repository repository,
             RepositoryListing contents,
             StoredState state,
-            Progress progress) {
+            ProgressCounter progress) {
         this.repository = repository;
         this.contents = contents;
         this.state = state;
@@ -78,11 +78,11 @@ final class BackupWriter {
      * one, unless the disk is full: the store or other programs may need the space.
      *
      * @param isExtra see {@link StoredBackup#isExtra}
-     * @param caughtUpMillis see {@link Ownership#admit}
+     * @param caughtUpMillis see {@link Ownership#accept}
      * @param unchanged called once the state is open; returns files that are known to equal those
      *     of the store
      * @param listener may extend the previous backup meanwhile
-     * @throws IllegalArgumentException if the store is not admitted
+     * @throws IllegalArgumentException if the store is not accepted
      */
     static Written backUp(
             RepositoryPaths places,
@@ -96,13 +96,13 @@ final class BackupWriter {
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
             RepositoryListing contents = repository.contents();
-            Ownership.Admitted admitted =
-                    Takeover.facts(places, store, state, contents).admit(caughtUpMillis);
+            Ownership.Accepted accepted =
+                    Takeover.facts(places, store, state, contents).accept(caughtUpMillis);
             List<String> warnings = new ArrayList<>();
             Consumer<LogKVException.Corruption> gaps =
                     cause -> warnings.add(GAP + cause.getMessage());
-            if (admitted.isNewCopy()) {
-                warnings.add(admitted.lineage().location().text() + NEW_COPY);
+            if (accepted.isNewCopy()) {
+                warnings.add(accepted.lineage().location().text() + NEW_COPY);
             }
             contents =
                     BeforeLoad.add(
@@ -111,12 +111,15 @@ final class BackupWriter {
                             state,
                             repository,
                             contents,
-                            admitted,
+                            accepted,
                             nowMillis,
                             gaps);
             BackupWriter writer =
                     new BackupWriter(
-                            repository, contents, state, new Progress(listener, bytes(state)));
+                            repository,
+                            contents,
+                            state,
+                            new ProgressCounter(listener, bytes(state)));
             StoredBackup backup =
                     new StoredBackup(
                             contents.nextNumber(),
@@ -127,7 +130,7 @@ final class BackupWriter {
                             state.version(),
                             writer.takeFiles(unchanged.get()),
                             writer.takeLog(gaps),
-                            admitted.lineage(),
+                            accepted.lineage(),
                             isExtra,
                             places.feeds(store));
             state.checkNotRecycled();

@@ -34,11 +34,11 @@ final class BeforeLoad {
             StoredState state,
             Repository repository,
             RepositoryListing contents,
-            Ownership.Admitted admitted,
+            Ownership.Accepted accepted,
             long nowMillis,
             Consumer<LogKVException.Corruption> gaps)
             throws IOException {
-        StoredBackup previous = admitted.previous();
+        StoredBackup previous = accepted.previous();
         if (previous == null || !isLoadedAfter(previous, state)) {
             return contents;
         }
@@ -47,7 +47,7 @@ final class BeforeLoad {
                         fileSystem,
                         store,
                         repository,
-                        previous.asExtra(contents.nextNumber(), admitted.lineage()))) {
+                        previous.asExtra(contents.nextNumber(), accepted.lineage()))) {
             if (tail != null) {
                 tail.copyToLoad(nowMillis);
             }

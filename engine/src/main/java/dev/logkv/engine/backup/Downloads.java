@@ -22,10 +22,10 @@ final class Downloads implements AutoCloseable {
     }
 
     private final ObjectStore objects;
-    private final Progress progress;
+    private final ProgressCounter progress;
     private final Transfers transfers;
 
-    Downloads(ObjectStore objects, Progress progress) {
+    Downloads(ObjectStore objects, ProgressCounter progress) {
         this.objects = objects;
         this.progress = progress;
         this.transfers = objects.transfers(progress);
@@ -35,7 +35,7 @@ final class Downloads implements AutoCloseable {
     static MemorySegment load(ObjectStore objects, StoredFile file, Arena arena)
             throws IOException {
         MemorySegment bytes = arena.allocate(file.bytes(), Long.BYTES);
-        try (var downloads = new Downloads(objects, Progress.none())) {
+        try (var downloads = new Downloads(objects, ProgressCounter.none())) {
             downloads.add(file, (offset, piece) -> bytes.asSlice(offset).copyFrom(piece));
             downloads.finish();
         }

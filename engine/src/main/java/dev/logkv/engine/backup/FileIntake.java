@@ -34,7 +34,7 @@ final class FileIntake implements AutoCloseable {
     private final ObjectStore objects;
     private final StoredState state;
     private final UUID storeId;
-    private final Progress progress;
+    private final ProgressCounter progress;
     private final Transfers transfers;
 
     /** The finished files, by their names in the store. */
@@ -42,7 +42,7 @@ final class FileIntake implements AutoCloseable {
 
     private long newBytes;
 
-    FileIntake(Repository repository, StoredState state, Progress progress) {
+    FileIntake(Repository repository, StoredState state, ProgressCounter progress) {
         this.repository = repository;
         this.objects = repository.objects();
         this.state = state;

@@ -30,13 +30,13 @@ final class LogChunks {
 
     private final Repository repository;
     private final ObjectStore objects;
-    private final Progress progress;
+    private final ProgressCounter progress;
     private final AtomicLong newBytes = new AtomicLong();
 
     /** The last segment copied, with its running checksum, so that copying can resume there. */
     private @Nullable Prefix last;
 
-    LogChunks(Repository repository, Progress progress) {
+    LogChunks(Repository repository, ProgressCounter progress) {
         this.repository = repository;
         this.objects = repository.objects();
         this.progress = progress;

@@ -30,7 +30,8 @@ final class LogIntake {
 
     private record Sealed(StoredFile file, long lastMillis) {}
 
-    LogIntake(Repository repository, UUID storeId, Supplier<Arena> arenas, Progress progress) {
+    LogIntake(
+            Repository repository, UUID storeId, Supplier<Arena> arenas, ProgressCounter progress) {
         this.arenas = arenas;
         this.storeId = storeId;
         this.chunks = new LogChunks(repository, progress);

@@ -75,7 +75,9 @@ final class LogTail implements AutoCloseable {
         this.store = store;
         this.backup = backup;
         this.log = LogFiles.of(store);
-        this.intake = new LogIntake(repository, backup.storeId(), store::newArena, Progress.none());
+        this.intake =
+                new LogIntake(
+                        repository, backup.storeId(), store::newArena, ProgressCounter.none());
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();

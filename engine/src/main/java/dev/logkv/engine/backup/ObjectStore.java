@@ -76,7 +76,7 @@ final class ObjectStore {
         return cipher != null;
     }
 
-    Transfers transfers(Progress progress) {
+    Transfers transfers(ProgressCounter progress) {
         return new Transfers(scheduler, progress);
     }
 
@@ -88,12 +88,12 @@ final class ObjectStore {
     }
 
     /** Lists the objects again. The listener may write chunks meanwhile. */
-    void refresh(Progress progress) throws IOException {
+    void refresh(ProgressCounter progress) throws IOException {
         refresh(progress, _ -> false);
     }
 
     /** Also returns the names that meet a condition, which runs on another thread. */
-    List<String> refresh(Progress progress, Predicate<String> isWanted) throws IOException {
+    List<String> refresh(ProgressCounter progress, Predicate<String> isWanted) throws IOException {
         var listed = new ObjectSizes();
         List<String> wanted = new ArrayList<>();
         nextSizes = listed;
@@ -288,7 +288,7 @@ final class ObjectStore {
      * checksum.
      */
     boolean startsLike(
-            String name, ByteSource source, long bytes, CRC32C checksum, Progress progress)
+            String name, ByteSource source, long bytes, CRC32C checksum, ProgressCounter progress)
             throws IOException {
         for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
             byte[] content = source.read(at, Chunk.bytesAt(at, bytes));

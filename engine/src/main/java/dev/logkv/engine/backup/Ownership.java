@@ -117,7 +117,7 @@ record Ownership(
      * @param previous the backup whose log it continues, or null
      * @param isNewCopy whether it starts a series alongside existing ones
      */
-    record Admitted(Lineage lineage, @Nullable StoredBackup previous, boolean isNewCopy) {}
+    record Accepted(Lineage lineage, @Nullable StoredBackup previous, boolean isNewCopy) {}
 
     /**
      * Returns the head with which the store replaces another.
@@ -141,7 +141,7 @@ record Ownership(
         checkRelated();
         boolean mustContinue = role.mode != Mode.MANUAL && !isContinued();
         if (!mustContinue) {
-            admit(OptionalLong.empty()); // refuses a copy beside its original
+            accept(OptionalLong.empty()); // refuses a copy beside its original
         }
         // A restore prefers a cluster's backups, so those of a store beside them would be ignored.
         if (role.hasCluster || found.leader().isPresent()) {
@@ -248,7 +248,7 @@ record Ownership(
      * @param caughtUpMillis if a replica starts a timeline, the time since which it is current
      * @throws IllegalArgumentException if the store is unrelated, or a copy whose original exists
      */
-    Admitted admit(OptionalLong caughtUpMillis) {
+    Accepted accept(OptionalLong caughtUpMillis) {
         checkRelated();
         long next = contents.nextNumber();
         Series series = adopts ? new Series(next, contents.backups()) : ownSeries();
@@ -264,7 +264,7 @@ record Ownership(
         Timeline timeline =
                 previous == null || caughtUpMillis.isPresent() ? null : contents.timeline(previous);
         Lineage last = own.isEmpty() ? null : own.getLast().lineage();
-        return new Admitted(
+        return new Accepted(
                 new Lineage(
                         store.location,
                         series == null ? next : series.first(),

@@ -117,7 +117,7 @@ final class Repository implements AutoCloseable {
         if (isSlowToList()) {
             objects.assume(referenced());
         } else {
-            objects.refresh(Progress.none());
+            objects.refresh(ProgressCounter.none());
         }
     }
 
@@ -125,7 +125,7 @@ final class Repository implements AutoCloseable {
     void claimToPrune() throws IOException {
         intactHead(); // without it, only a store's backup can show what is still needed
         if (catalog.hasFiles()) {
-            objects.refresh(Progress.none());
+            objects.refresh(ProgressCounter.none());
         } else {
             claim(found -> found);
         }
@@ -192,7 +192,7 @@ final class Repository implements AutoCloseable {
      *
      * @param progress may extend the newest backup in an object store meanwhile
      */
-    long deleteUnreferenced(Progress progress) throws IOException {
+    long deleteUnreferenced(ProgressCounter progress) throws IOException {
         long bytes = 0;
         for (boolean hasMore = true; hasMore; ) {
             long head = catalog.chain().number();
@@ -214,7 +214,7 @@ final class Repository implements AutoCloseable {
         return bytes;
     }
 
-    private boolean delete(List<String> unused, Progress progress) throws IOException {
+    private boolean delete(List<String> unused, ProgressCounter progress) throws IOException {
         if (objects.isLocal()) {
             // The lock excludes other writers, and a full disk may have no room for a commit.
             return objects.tryDelete(unused);
@@ -229,7 +229,7 @@ final class Repository implements AutoCloseable {
     }
 
     /** Returns some or all of the unreferenced objects and the heads before one, and counts all. */
-    private List<String> unreferenced(long head, AtomicInteger count, Progress progress)
+    private List<String> unreferenced(long head, AtomicInteger count, ProgressCounter progress)
             throws IOException {
         ObjectSizes referenced = referenced();
         Predicate<String> isUnused =

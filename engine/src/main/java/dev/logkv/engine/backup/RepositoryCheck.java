@@ -31,7 +31,7 @@ final class RepositoryCheck {
         }
         SortedMap<String, FileRequirement> needs = FileRequirement.ofAll(contents.backups());
         long bytes = needs.values().stream().mapToLong(FileRequirement::bytes).sum();
-        Progress progress = new Progress(listener, bytes);
+        ProgressCounter progress = new ProgressCounter(listener, bytes);
         Map<String, LogKVException.Corruption> damage =
                 damage(needs, needs.keySet(), repository.objects(), progress);
         RepositoryListing present = repository.reload();
@@ -67,7 +67,7 @@ final class RepositoryCheck {
             SortedMap<String, FileRequirement> needs,
             Set<String> names,
             ObjectStore objects,
-            Progress progress)
+            ProgressCounter progress)
             throws IOException {
         SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
         try (Transfers transfers = objects.transfers(progress)) {

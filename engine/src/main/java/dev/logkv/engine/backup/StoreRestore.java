@@ -48,7 +48,7 @@ final class StoreRestore {
     private final RestorePlan plan;
     private final List<String> feeds;
     private final long nowMillis;
-    private final Progress progress;
+    private final ProgressCounter progress;
 
     /** The files that an earlier attempt has downloaded. */
     private final Set<StoredFile> kept = new HashSet<>();
@@ -73,7 +73,7 @@ final class StoreRestore {
         this.fileSystem = fileSystem;
         this.repository = repository;
         this.plan = plan;
-        this.progress = new Progress(listener, bytes(plan));
+        this.progress = new ProgressCounter(listener, bytes(plan));
     }
 
     /** Returns the number of bytes to read in order to copy the files of a plan. */

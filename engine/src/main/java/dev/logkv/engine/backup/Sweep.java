@@ -17,7 +17,7 @@ final class Sweep {
 
     /** The slow rest of a prune, which changes no backup. */
     interface Deletion {
-        Backup.Pruned finish(Progress progress) throws IOException;
+        Backup.Pruned finish(ProgressCounter progress) throws IOException;
     }
 
     private Sweep() {}
@@ -58,7 +58,7 @@ final class Sweep {
      * later needs none of them.
      */
     static void unneeded(Repository repository) throws IOException {
-        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE).finish(Progress.none());
+        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE).finish(ProgressCounter.none());
     }
 
     /**
@@ -81,7 +81,9 @@ final class Sweep {
         }
         // A full disk needs space before backups can be rewritten.
         long bytes =
-                repository.objects().isLocal() ? repository.deleteUnreferenced(Progress.none()) : 0;
+                repository.objects().isLocal()
+                        ? repository.deleteUnreferenced(ProgressCounter.none())
+                        : 0;
         separate(repository);
         return progress ->
                 new Backup.Pruned(expired.size(), bytes + repository.deleteUnreferenced(progress));

@@ -45,8 +45,8 @@ final class Takeover {
         }
     }
 
-    /** Admits the current state of a store; see {@link Ownership#admit}. */
-    static Ownership.Admitted admit(
+    /** Accepts the current state of a store; see {@link Ownership#accept}. */
+    static Ownership.Accepted accept(
             RepositoryPaths places,
             Path store,
             RepositoryListing contents,
@@ -54,7 +54,7 @@ final class Takeover {
             OptionalLong caughtUpMillis)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            return facts(places, store, state, contents).admit(caughtUpMillis);
+            return facts(places, store, state, contents).accept(caughtUpMillis);
         }
     }
 

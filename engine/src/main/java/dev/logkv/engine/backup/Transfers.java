@@ -50,11 +50,11 @@ final class Transfers implements AutoCloseable {
     }
 
     private final Scheduler scheduler;
-    private final Progress progress;
+    private final ProgressCounter progress;
     private final Deque<Request<?>> running = new ArrayDeque<>(PARALLEL_MAX + 1);
     private int permits;
 
-    Transfers(Scheduler scheduler, Progress progress) {
+    Transfers(Scheduler scheduler, ProgressCounter progress) {
         this.scheduler = scheduler;
         this.progress = progress;
     }

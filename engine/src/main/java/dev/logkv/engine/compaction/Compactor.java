@@ -75,10 +75,10 @@ public final class Compactor {
     }
 
     /**
-     * Returns the edit that ends the round into the bottom level after its completed steps, or null
-     * if there is no such round.
+     * Returns the edit that ends the compaction into the bottom level after its completed steps, or
+     * null if there is no such compaction.
      */
-    public static @Nullable Outcome abandonBottomRound(Version version) {
+    public static @Nullable Outcome abandonBottomCompaction(Version version) {
         Tree tree = new Tree(version);
         if (!tree.isBottomBusy()) {
             return null;
@@ -124,7 +124,7 @@ public final class Compactor {
                 tools.shape().stepBytes(),
                 edit,
                 into,
-                step.progress());
+                step.control());
     }
 
     private @Nullable Outcome rewrite(Plan.Rewrite plan, StepContext step) throws IOException {
@@ -140,7 +140,7 @@ public final class Compactor {
                 Long.MAX_VALUE,
                 new StepEdit(version),
                 run.id(),
-                step.progress());
+                step.control());
     }
 
     /**
@@ -184,7 +184,7 @@ public final class Compactor {
             long bytesMax,
             StepEdit edit,
             long into,
-            Progress progress)
+            WorkControl control)
             throws IOException {
         try {
             inputs.begin();
@@ -195,7 +195,7 @@ public final class Compactor {
                     bytesMax,
                     edit,
                     into,
-                    progress);
+                    control);
         } catch (RuntimeException | InternalError failure) {
             if (MappedReads.isFault(failure)) {
                 throw new IOException(
@@ -204,7 +204,7 @@ public final class Compactor {
                         failure);
             }
             if (failure instanceof IllegalStateException unexpected) {
-                verify(inputs.read(), progress, unexpected);
+                verify(inputs.read(), control, unexpected);
             }
             throw failure;
         }
@@ -217,10 +217,10 @@ public final class Compactor {
      *
      * @throws LogKVException.Corruption if one of the tables is corrupt
      */
-    void verify(List<Long> numbers, Progress progress, RuntimeException failure) {
+    void verify(List<Long> numbers, WorkControl control, RuntimeException failure) {
         try (Arena arena = Arena.ofShared()) {
             for (long number : numbers) {
-                if (progress.isStopped()) {
+                if (control.isStopped()) {
                     return;
                 }
                 Table.open(tools.directory(), number, tools.settings().storeId(), arena, null)
@@ -242,10 +242,10 @@ public final class Compactor {
             long bytesMax,
             StepEdit edit,
             long into,
-            Progress progress)
+            WorkControl control)
             throws IOException {
         StepCursor cursor = inputs.cursor(retention);
-        try (TableOutputs outputs = new TableOutputs(tools, retention, values, progress)) {
+        try (TableOutputs outputs = new TableOutputs(tools, retention, values, control)) {
             Step step =
                     new Step(
                             inputs,
@@ -254,7 +254,7 @@ public final class Compactor {
                             outputs,
                             tools.shape().tableBytes(),
                             bytesMax);
-            if (!step.run(progress)) {
+            if (!step.run(control)) {
                 return null;
             }
             List<TableMeta> tables = outputs.finish(step.outputsEnd());

@@ -76,7 +76,7 @@ public final class Flusher {
             Retention retention,
             LogAnchor anchor,
             long nowMillis,
-            Progress progress)
+            WorkControl control)
             throws IOException {
         EntryCursor operations = source.operations();
         FlushDivision division =
@@ -86,13 +86,13 @@ public final class Flusher {
                         Math.max(0, source.usedBytes() - source.longBytes()),
                         tools.shape().tableBytes());
         try (TableOutputs outputs =
-                new TableOutputs(tools, retention, values(source, nowMillis), progress)) {
+                new TableOutputs(tools, retention, values(source, nowMillis), control)) {
             while (operations.next()) {
                 Operation operation = operations.operation();
                 if (operation.kind() == OperationKind.DELETE_RANGE) {
                     continue;
                 }
-                if (!progress.shouldContinue()) {
+                if (!control.shouldContinue()) {
                     return null;
                 }
                 BucketKey end = division.endBefore(operation, outputs.bytes());

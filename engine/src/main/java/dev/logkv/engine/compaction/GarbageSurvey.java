@@ -117,7 +117,7 @@ public final class GarbageSurvey {
      * @param millis the time of a monotonic clock
      * @param isUrgent whether even recent results must account for the latest writes
      */
-    public Garbage measure(Subject subject, long millis, boolean isUrgent, Progress progress) {
+    public Garbage measure(Subject subject, long millis, boolean isUrgent, WorkControl control) {
         List<TableMeta> all = new Tree(subject.version()).tables();
         long newest = all.stream().mapToLong(t -> t.properties().sequenceMax()).max().orElse(0);
         Basis basis =
@@ -141,7 +141,7 @@ public final class GarbageSurvey {
                             || isFlushed
                             || measured.cutEntries != table.meta().cutEntries()
                             || millis - measured.millis >= resultMillis;
-            if (isDue && checks < CHECKS_MAX && !progress.isStopped()) {
+            if (isDue && checks < CHECKS_MAX && !control.isStopped()) {
                 checks +=
                         table.isOnlyWritten()
                                 ? measured.flushed.survivors().size()

@@ -156,7 +156,7 @@ public record ManualCompaction(
         boolean isOfBacklog =
                 plan instanceof Plan.Rewrite(TableOfRun table, _)
                         ? runs.contains(table.run())
-                        : plan instanceof Plan.OfRound step
+                        : plan instanceof Plan.OfCompaction step
                                 && step.target().level() != Version.BOTTOM
                                 && !Collections.disjoint(runs, step.sources());
         for (VersionChange change : outcome.edit().changes()) {

@@ -1,7 +1,7 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.Target;
-import dev.logkv.engine.compaction.Tree.Round;
+import dev.logkv.engine.compaction.Tree.Compaction;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.Version;
 import java.util.List;
@@ -50,28 +50,29 @@ public final class Picker {
     }
 
     /**
-     * Continues a round or compacts a full level, topmost first. A full level does not wait for a
-     * round into the bottom, which may take long. Its runs leave that round if they are in it, so
-     * that every operation stays above the older operations on its key.
+     * Continues a compaction or starts one of a full level, topmost first. A full level does not
+     * wait for a compaction into the bottom, which may take long. Its runs leave that compaction if
+     * they are in it, so that every operation stays above the older operations on its key.
      */
     private Plan forRunCount(Tree tree, Steps steps, Reclamation reclamation, Pressure pressure) {
         int full = shape.fullRuns(pressure.isQuiet());
         for (int level = 0; level < Version.BOTTOM; level++) {
             List<Run> runs = tree.complete(level);
-            for (Round round : tree.underWay()) {
-                if (!round.endsInBottom() && runs.contains(round.sources().getFirst())) {
-                    return steps.of(round);
+            for (Compaction compaction : tree.underWay()) {
+                if (!compaction.endsInBottom() && runs.contains(compaction.sources().getFirst())) {
+                    return steps.of(compaction);
                 }
             }
             if (runs.stream().filter(run -> run.into() == 0).count() >= full) {
                 boolean isLast = level >= shape.upperLevels() - 1;
                 // By way of the next level, these runs would be written twice.
-                boolean isDirect = isLast || reclamation.roundBytes() <= 2 * Tree.bytesOf(runs);
+                boolean isDirect =
+                        isLast || reclamation.intoBottomBytes() <= 2 * Tree.bytesOf(runs);
                 if (isDirect && !tree.isBottomBusy() && tree.aboveBottom().containsAll(runs)) {
                     return steps.intoBottom();
                 }
                 if (!isLast) {
-                    return steps.of(new Round(runs, new Target(Target.NEW_RUN, level + 1)));
+                    return steps.of(new Compaction(runs, new Target(Target.NEW_RUN, level + 1)));
                 }
             }
         }

@@ -19,8 +19,8 @@ public sealed interface Plan {
         return plan instanceof Nothing ? this : plan;
     }
 
-    /** A step of a round. */
-    sealed interface OfRound extends Plan {
+    /** A step of a {@link Tree.Compaction}. */
+    sealed interface OfCompaction extends Plan {
         List<Long> sources();
 
         Target target();
@@ -41,18 +41,19 @@ public sealed interface Plan {
 
     /**
      * A trivial move: moves tables to the target run without reading them, because they overlap no
-     * other run of the round.
+     * other run of the compaction.
      *
      * @param sources ids of the adjacent runs that are from now on marked as being compacted into
      *     the target
      */
-    record Move(List<Long> sources, List<TableOfRun> tables, Target target) implements OfRound {}
+    record Move(List<Long> sources, List<TableOfRun> tables, Target target)
+            implements OfCompaction {}
 
     /** Drops {@link HiddenTables} without reading them. */
     record Drop(List<TableOfRun> tables) implements Plan {}
 
     /**
-     * One step of a round. It merges the sources, from their first remaining key, with the
+     * One step of a compaction. It merges the sources, from their first remaining key, with the
      * overlapping part of the target, until it reaches its size limit.
      *
      * @param sources ids of adjacent runs, newest first
@@ -61,7 +62,7 @@ public sealed interface Plan {
      * @param leaving ids of the segments to relocate values from
      */
     record Merge(List<Long> sources, Target target, boolean nothingBelow, Set<Long> leaving)
-            implements OfRound {}
+            implements OfCompaction {}
 
     /**
      * Rewrites one table in place, to remove garbage from it or from the value segments that it

@@ -91,7 +91,7 @@ public record Pressure(
         return PATIENCE_SEGMENTS * segmentBytes;
     }
 
-    /** Returns the garbage above which writers are throttled. A round is long due by then. */
+    /** Returns the garbage above which writers are throttled. A compaction is long due by then. */
     double garbageLimit(long liveBytes) {
         return Math.max((1 + SHARE_WHEN_IDLE) * liveBytes, 2.0 * patienceBytes() - segmentBytes);
     }

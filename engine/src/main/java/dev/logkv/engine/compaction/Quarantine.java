@@ -69,7 +69,7 @@ public final class Quarantine {
     /**
      * Returns the edit that quarantines these corrupt tables with the tables that must stay below
      * them, and releases all others. Returns null if the version is already arranged that way. The
-     * edit cancels the rounds in progress; their completed steps are kept.
+     * edit cancels the compactions in progress; their completed steps are kept.
      */
     public static @Nullable Outcome arrange(Version version, Set<Long> corrupt, TreeTools tools) {
         if (corrupt.isEmpty() && bottomLevel(version) == Version.BOTTOM) {

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scope of a manual compaction of one key range. A round always starts at the first key of its
- * runs, so it cannot serve a range. Instead, each table that overlaps the range is {@linkplain
- * Plan.Sweep swept} in place. The oldest run goes first, so that tombstones find nothing left to
- * shadow.
+ * The scope of a manual compaction of one key range. A {@link Tree.Compaction} always starts at the
+ * first key of its runs, so it cannot serve a range. Instead, each table that overlaps the range is
+ * {@linkplain Plan.Sweep swept} in place. The oldest run goes first, so that tombstones find
+ * nothing left to shadow.
  *
  * @param span the key range
  * @param tables the numbers of the tables that are left to sweep

@@ -60,10 +60,10 @@ final class Reclamation {
     private final long garbageBytes;
     private final long liveBytes;
 
-    /** The garbage that is known to a round only after a flush. */
+    /** The garbage that is known to a compaction only after a flush. */
     private final long unflushedBytes;
 
-    private final Balance round;
+    private final Balance intoBottom;
 
     Reclamation(Version version, PickerInput input) {
         this.version = version;
@@ -85,15 +85,15 @@ final class Reclamation {
         this.garbageBytes =
                 dead + inLog + version.segments().stream().mapToLong(Relocation::reclaimable).sum();
         this.liveBytes = Math.max(1, stored - dead);
-        this.round = round(false);
+        this.intoBottom = balanceIntoBottom(false);
     }
 
     /** Returns the step with the highest yield of at least 1 for which there is space. */
     Plan bestStep(Steps steps) {
         double price = price();
         List<Option> options = new ArrayList<>();
-        double gain = price * round.freedBytes() + readGain();
-        options.add(new Option(gain, round.writtenBytes(), steps::intoBottom));
+        double gain = price * intoBottom.freedBytes() + readGain();
+        options.add(new Option(gain, intoBottom.writtenBytes(), steps::intoBottom));
         options.add(flush(price));
         for (TableMeta table : tree.bottomTables()) {
             TableGarbage.Bytes own = garbage.of(table).own();
@@ -111,9 +111,9 @@ final class Reclamation {
         return plan;
     }
 
-    /** Returns the bytes that a round of all upper runs into the bottom level writes. */
-    long roundBytes() {
-        return round.writtenBytes();
+    /** Returns the bytes that a compaction of all upper runs into the bottom level writes. */
+    long intoBottomBytes() {
+        return intoBottom.writtenBytes();
     }
 
     /**
@@ -124,7 +124,7 @@ final class Reclamation {
         long written =
                 input.log().sealedBytes()
                         + tree.upperTables().stream().mapToLong(GarbageSurvey::weightOf).sum();
-        return Math.min(round.freedBytes(), written) / pressure.garbageLimit(liveBytes);
+        return Math.min(intoBottom.freedBytes(), written) / pressure.garbageLimit(liveBytes);
     }
 
     /** Returns the bytes that a step may write for each byte that it frees. */
@@ -139,9 +139,9 @@ final class Reclamation {
     }
 
     /**
-     * Returns what one run is worth to readers. The scans since the last round predict those until
-     * the next. A quiet store may be read for ever, so it tolerates no more upper runs than
-     * garbage.
+     * Returns what one run is worth to readers. The scans since the last compaction into the bottom
+     * level predict those until the next. A quiet store may be read for ever, so it tolerates no
+     * more upper runs than garbage.
      */
     private double readGain() {
         double seeks = (double) input.scans() * Math.max(0, tree.runs().size() - 1);
@@ -150,8 +150,8 @@ final class Reclamation {
         return Math.max(seeks * BYTES_PER_SEEK, hot) + quiet;
     }
 
-    /** Returns the balance of a round of all upper runs into the bottom level. */
-    private Balance round(boolean isAfterFlush) {
+    /** Returns the balance of a compaction of all upper runs into the bottom level. */
+    private Balance balanceIntoBottom(boolean isAfterFlush) {
         long freed = 0;
         long written = 0;
         for (Run run : tree.runs()) {
@@ -160,7 +160,7 @@ final class Reclamation {
                 boolean isUpper = run.level() != Version.BOTTOM;
                 boolean isHit = isAfterFlush && dead.unflushed().total() > 0;
                 if (isUpper || isHit || Tree.overlapsAny(tree.upper(), table)) {
-                    // A round may pass over a bottom table, unless it shadows an entry there.
+                    // A compaction may pass over a bottom table, unless it shadows an entry there.
                     freed += isUpper || dead.shadowed().total() > 0 ? dead.flushed().total() : 0;
                     written += kept(table, (isHit ? dead.afterFlush() : dead).flushed());
                 }
@@ -169,7 +169,7 @@ final class Reclamation {
         return new Balance(freed, written);
     }
 
-    /** Returns a flush, with the gain and cost of the round that follows it. */
+    /** Returns a flush, with the gain and cost of the compaction that follows it. */
     private Option flush(double price) {
         LogState log = input.log();
         long bytesMin = Math.max(pressure.floorBytes(), pressure.orWanted(log.flushBytesMin()));
@@ -183,8 +183,8 @@ final class Reclamation {
                         && !pressure.isShort()
                         && !pressure.wantsSpace()
                         && log.usedBytes() < log.flushBytesMin();
-        long cost = round(true).writtenBytes() + log.usedBytes() - garbage.logBytes();
-        double gain = price * (round.freedBytes() + unflushedBytes);
+        long cost = balanceIntoBottom(true).writtenBytes() + log.usedBytes() - garbage.logBytes();
+        double gain = price * (intoBottom.freedBytes() + unflushedBytes);
         return new Option(gain, cost, () -> new Plan.Flush(shrinks));
     }
 

@@ -48,8 +48,8 @@ final class Relocation {
 
     /**
      * Returns those of the wanted segments that can be emptied within the free space, the lowest
-     * live fraction first. A segment's live values are copied before it is deleted, and a round may
-     * not reach its last value until the end.
+     * live fraction first. A segment's live values are copied before it is deleted, and a
+     * compaction may not reach its last value until the end.
      */
     static List<SegmentMeta> within(
             long freeBytes, Version version, Predicate<SegmentMeta> wanted) {

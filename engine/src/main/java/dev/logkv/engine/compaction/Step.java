@@ -59,12 +59,12 @@ final class Step {
     }
 
     /** Runs the step; returns false if it was cancelled. */
-    boolean run(Progress progress) throws IOException {
+    boolean run(WorkControl control) throws IOException {
         BucketKey begin =
                 BucketKey.earlier(
                         cursor.nextOfSources(), inputs.nextDeletion(BucketKey.startOf(0)));
         while (cursor.next()) {
-            if (!progress.shouldContinue()) {
+            if (!control.shouldContinue()) {
                 return false;
             }
             Operation operation = cursor.operation();
@@ -108,7 +108,7 @@ final class Step {
     /**
      * Returns whether a step that ends before this operation has consumed anything from the
      * sources. If all its output came from the target, the next step would start at the same key,
-     * and the round would never end.
+     * and the compaction would never end.
      */
     private static boolean takesFrom(@Nullable BucketKey begin, Operation operation) {
         return begin == null || begin.compareTo(operation) < 0;

@@ -19,4 +19,4 @@ public record StepContext(
         long nowMillis,
         long freeBytes,
         Map<Long, CorruptSegment> corruptSegments,
-        Progress progress) {}
+        WorkControl control) {}

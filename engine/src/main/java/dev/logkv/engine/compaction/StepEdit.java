@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the version edit of a compaction step: collects the table changes and derives the run
  * changes from them. A run with no tables left is removed, unless it is still the target of a
- * round.
+ * compaction.
  */
 final class StepEdit {
 

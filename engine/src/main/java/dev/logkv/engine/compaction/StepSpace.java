@@ -31,7 +31,7 @@ public final class StepSpace {
     }
 
     /**
-     * Returns the free space needed for the next step of a round: what it may write before it
+     * Returns the free space needed for the next step of a compaction: what it may write before it
      * reclaims anything, and the same again for the log, which grows in the meantime.
      *
      * @param runs the sources and the target
@@ -42,10 +42,10 @@ public final class StepSpace {
     }
 
     /**
-     * Returns the free space needed to complete a round, allowing for the log as in {@link
+     * Returns the free space needed to complete a compaction, allowing for the log as in {@link
      * #ofStep}.
      */
-    long ofRound(List<Run> runs, Set<Long> leaving) {
+    long ofCompaction(List<Run> runs, Set<Long> leaving) {
         long keptUntilRead = runs.stream().mapToLong(StepSpace::largestFile).sum();
         return Math.min(ofAll(runs, leaving), keptUntilRead + ofUsualStep(runs));
     }
@@ -62,14 +62,15 @@ public final class StepSpace {
     }
 
     /**
-     * Returns the space that writers must leave free. It suffices for the rounds in progress, for
-     * compacting an upper run into the bottom level, and for relocating the values of one segment.
+     * Returns the space that writers must leave free. It suffices for the compactions in progress,
+     * for compacting an upper run into the bottom level, and for relocating the values of one
+     * segment.
      */
     public long reserved(Version version) {
         Tree tree = new Tree(version);
-        long rounds =
+        long underWay =
                 tree.underWay().stream()
-                        .mapToLong(round -> ofRound(tree.runsOf(round), Set.of()))
+                        .mapToLong(compaction -> ofCompaction(tree.runsOf(compaction), Set.of()))
                         .max()
                         .orElse(0);
         long largest = version.runs().stream().mapToLong(StepSpace::largestFile).max().orElse(0);
@@ -77,7 +78,7 @@ public final class StepSpace {
                 Math.min(
                         ofAll(version.runs(), Set.of()), 2 * largest + ofUsualStep(version.runs()));
         long values = version.segments().stream().mapToLong(SegmentMeta::liveBytes).min().orElse(0);
-        return Math.max(rounds, least) + values;
+        return Math.max(underWay, least) + values;
     }
 
     /**

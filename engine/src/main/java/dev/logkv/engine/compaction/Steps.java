@@ -1,7 +1,7 @@
 package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.compaction.Plan.TableOfRun;
-import dev.logkv.engine.compaction.Tree.Round;
+import dev.logkv.engine.compaction.Tree.Compaction;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.TableMeta;
@@ -14,9 +14,9 @@ import java.util.Set;
  * Plans the next step of the work that the {@link Picker} has chosen, so that it fits the free disk
  * space. If no step fits, the plan is {@link Plan.AwaitSpace}.
  *
- * <p>The first step of a round marks its source runs, and later steps continue with the same ones.
- * Runs that are added in the meantime stay above them. A table that overlaps nothing else in its
- * round moves down unchanged, so entries written in key order are never rewritten.
+ * <p>The first step of a compaction marks its source runs, and later steps continue with the same
+ * ones. Runs that are added in the meantime stay above them. A table that overlaps nothing else in
+ * its compaction moves down unchanged, so entries written in key order are never rewritten.
  */
 final class Steps {
 
@@ -36,24 +36,26 @@ final class Steps {
         this.input = input;
     }
 
-    /** Returns a step of a round or, if there is no space for that, one that leads to space. */
-    Plan of(Round round) {
-        return within(round).or(this::intoBottom);
+    /**
+     * Returns a step of a compaction or, if there is no space for that, one that leads to space.
+     */
+    Plan of(Compaction compaction) {
+        return within(compaction).or(this::intoBottom);
     }
 
     /**
-     * Returns a step toward one run. Rounds in progress come first, because a round reclaims space
-     * only at its end. A new round takes as many of the oldest runs as there is space for.
+     * Returns a step toward one run. Compactions in progress come first, because they reclaim space
+     * only at their end. A new one takes as many of the oldest runs as there is space for.
      */
     Plan intoBottom() {
-        List<Round> rounds = new ArrayList<>(tree.underWay());
+        List<Compaction> compactions = new ArrayList<>(tree.underWay());
         List<Run> runs = tree.isBottomBusy() ? List.of() : tree.aboveBottom();
         for (int from = 0; from < runs.size(); from++) {
-            rounds.add(new Round(runs.subList(from, runs.size()), tree.bottomTarget()));
+            compactions.add(new Compaction(runs.subList(from, runs.size()), tree.bottomTarget()));
         }
         Plan plan = new Plan.Nothing();
-        for (Round round : rounds) {
-            plan = plan.or(() -> within(round));
+        for (Compaction compaction : compactions) {
+            plan = plan.or(() -> within(compaction));
         }
         return plan;
     }
@@ -63,7 +65,7 @@ final class Steps {
         ManualCompaction backlog = input.backlog();
         List<Run> runs = tree.underWay().isEmpty() ? backlog.sourcesIn(tree.upper()) : List.of();
         TableMeta table = backlog.nextTable(tree, input.nowMillis());
-        return (runs.isEmpty() ? sweep(backlog) : of(new Round(runs, tree.bottomTarget())))
+        return (runs.isEmpty() ? sweep(backlog) : of(new Compaction(runs, tree.bottomTarget())))
                 .or(
                         () ->
                                 table != null
@@ -95,31 +97,36 @@ final class Steps {
     }
 
     /**
-     * Returns the next step of a round. If space is lacking only for value relocation, the step
-     * runs without it. It may still discover that all values of a segment are dead.
+     * Returns the next step of a compaction. If space is lacking only for value relocation, the
+     * step runs without it. It may still discover that all values of a segment are dead.
      */
-    private Plan within(Round round) {
-        List<Run> runs = tree.runsOf(round);
+    private Plan within(Compaction compaction) {
+        List<Run> runs = tree.runsOf(compaction);
         List<TableOfRun> moving = new ArrayList<>();
-        for (Run source : round.sources()) {
+        for (Run source : compaction.sources()) {
             for (TableMeta table : source.tables()) {
                 if (table.liveBytes() >= shape.smallBytes()
-                        && !(round.endsInBottom() && table.properties().rangeDeletions() > 0)
+                        && !(compaction.endsInBottom() && table.properties().rangeDeletions() > 0)
                         && runs.stream().filter(run -> run.overlaps(table)).count() == 1) {
                     moving.add(new TableOfRun(source.id(), table.number()));
                 }
             }
         }
         if (!moving.isEmpty()) {
-            return new Plan.Move(round.sourceIds(), moving, round.target());
+            return new Plan.Move(compaction.sourceIds(), moving, compaction.target());
         }
-        boolean hasBegun = tree.underWay().contains(round);
+        boolean hasBegun = tree.underWay().contains(compaction);
         Set<Long> none = Set.of();
-        for (Set<Long> leaving : List.of(round.endsInBottom() ? sparseSegments() : none, none)) {
-            long needed = hasBegun ? space.ofStep(runs, leaving) : space.ofRound(runs, leaving);
+        for (Set<Long> leaving :
+                List.of(compaction.endsInBottom() ? sparseSegments() : none, none)) {
+            long needed =
+                    hasBegun ? space.ofStep(runs, leaving) : space.ofCompaction(runs, leaving);
             if (needed <= input.freeBytes()) {
                 return new Plan.Merge(
-                        round.sourceIds(), round.target(), tree.hasNothingBelow(round), leaving);
+                        compaction.sourceIds(),
+                        compaction.target(),
+                        tree.hasNothingBelow(compaction),
+                        leaving);
             }
         }
         return new Plan.AwaitSpace();

@@ -27,7 +27,7 @@ public final class TableOutputs implements AutoCloseable {
     private final TreeTools tools;
     private final Retention retention;
     private final ValueOutput values;
-    private final Progress progress;
+    private final WorkControl control;
     private final List<TableMeta> tables = new ArrayList<>();
     private @Nullable TableWriter writer;
     private long number;
@@ -43,14 +43,14 @@ public final class TableOutputs implements AutoCloseable {
 
     /**
      * @param values the output for values; closed by this object
-     * @param progress receives the number of bytes written when this object is closed
+     * @param control receives the number of bytes written when this object is closed
      */
     public TableOutputs(
-            TreeTools tools, Retention retention, ValueOutput values, Progress progress) {
+            TreeTools tools, Retention retention, ValueOutput values, WorkControl control) {
         this.tools = tools;
         this.retention = retention;
         this.values = values;
-        this.progress = progress;
+        this.control = control;
     }
 
     /**
@@ -139,7 +139,7 @@ public final class TableOutputs implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        progress.ended(totalBytes());
+        control.ended(totalBytes());
         if (finished) {
             return;
         }

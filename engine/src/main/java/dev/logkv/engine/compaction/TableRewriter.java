@@ -59,7 +59,7 @@ public final class TableRewriter {
     /** Returns whether any entry is dead. Reads up to the whole table. */
     public boolean hasDeadEntry() {
         TableCursor cursor = table.cursorForCompaction(meta.first());
-        while (cursor.next() && context.progress().shouldContinue()) {
+        while (cursor.next() && context.control().shouldContinue()) {
             if (isDead(cursor)) {
                 return true;
             }
@@ -137,7 +137,7 @@ public final class TableRewriter {
     @Nullable Outcome sweep(KeySpan keys) throws IOException {
         span = keys;
         if (!ManualCompaction.mayHaveGarbage(meta, context.nowMillis()) && !hasDeadEntry()) {
-            return context.progress().isStopped() ? null : Outcome.NONE;
+            return context.control().isStopped() ? null : Outcome.NONE;
         }
         TableInput input = new TableInput(run.id(), meta, table);
         RunLookup older =
@@ -188,10 +188,9 @@ public final class TableRewriter {
                         context.files()::segment,
                         id -> !isValueCorrupt && leaving.contains(id),
                         ValueOutput.NO_SEGMENT);
-        try (TableOutputs outputs =
-                new TableOutputs(tools, retention, values, context.progress())) {
+        try (TableOutputs outputs = new TableOutputs(tools, retention, values, context.control())) {
             while (entries.next()) {
-                if (!context.progress().shouldContinue()) {
+                if (!context.control().shouldContinue()) {
                     return null;
                 }
                 if (!isHidden(entries)) {
@@ -206,7 +205,7 @@ public final class TableRewriter {
             tables.forEach(output -> edit.add(run.id(), output));
             return new Outcome(edit.build(), tables, outputs.segments());
         } catch (IllegalStateException unexpected) {
-            tools.compactor().verify(List.of(meta.number()), context.progress(), unexpected);
+            tools.compactor().verify(List.of(meta.number()), context.control(), unexpected);
             throw unexpected;
         }
     }

@@ -10,18 +10,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The picker's model of a version: its sorted runs by level, and the rounds in progress. Runs in
- * {@link Quarantine} are excluded. Immutable.
+ * The picker's model of a version: its sorted runs by level, and the compactions in progress. Runs
+ * in {@link Quarantine} are excluded. Immutable.
  */
 final class Tree {
 
     /**
-     * One complete compaction of adjacent runs into one run, from its first step to its last.
+     * The merging of adjacent runs into one run, from its first step to its last.
      *
      * @param sources the input runs, newest first; not empty
      * @param target the output run, directly below the sources
      */
-    record Round(List<Run> sources, Target target) {
+    record Compaction(List<Run> sources, Target target) {
 
         List<Long> sourceIds() {
             return sources.stream().map(Run::id).toList();
@@ -35,7 +35,7 @@ final class Tree {
     private final List<Run> runs;
 
     private final @Nullable Run bottom;
-    private final List<Round> underWay;
+    private final List<Compaction> underWay;
 
     Tree(Version version) {
         runs = Quarantine.activeRuns(version);
@@ -45,7 +45,7 @@ final class Tree {
                         .map(Run::into)
                         .filter(into -> into != 0)
                         .distinct()
-                        .map(this::roundInto)
+                        .map(this::compactionInto)
                         .toList();
     }
 
@@ -85,7 +85,7 @@ final class Tree {
         return bottom == null ? List.of() : bottom.tables();
     }
 
-    /** Returns the runs of an upper level that no round is writing to, the newest first. */
+    /** Returns the runs of an upper level that no compaction is writing to, the newest first. */
     List<Run> complete(int level) {
         return upper().stream().filter(run -> run.level() == level && isComplete(run)).toList();
     }
@@ -99,29 +99,31 @@ final class Tree {
         return runs.stream().noneMatch(source -> source.into() == run.id());
     }
 
-    /** Returns whether no run that is older than all those of a round overlaps them. */
-    boolean hasNothingBelow(Round round) {
-        List<Run> read = runsOf(round);
+    /** Returns whether no run that is older than all those of a compaction overlaps them. */
+    boolean hasNothingBelow(Compaction compaction) {
+        List<Run> read = runsOf(compaction);
         List<Run> below = runs.subList(runs.indexOf(read.getLast()) + 1, runs.size());
         return tablesOf(read).stream().noneMatch(table -> overlapsAny(below, table));
     }
 
-    /** Returns the rounds in progress, the one with the newest sources first. */
-    List<Round> underWay() {
+    /** Returns the compactions in progress, the one with the newest sources first. */
+    List<Compaction> underWay() {
         return underWay;
     }
 
-    /** Returns whether a round into the bottom level is in progress. */
+    /** Returns whether a compaction into the bottom level is in progress. */
     boolean isBottomBusy() {
-        return underWay.stream().anyMatch(Round::endsInBottom);
+        return underWay.stream().anyMatch(Compaction::endsInBottom);
     }
 
-    /** Returns the runs that a round reads: its sources, and its target if that already exists. */
-    List<Run> runsOf(Round round) {
-        long target = round.target().run();
+    /**
+     * Returns the runs that a compaction reads: its sources, and its target if that already exists.
+     */
+    List<Run> runsOf(Compaction compaction) {
+        long target = compaction.target().run();
         return target == Target.NEW_RUN
-                ? round.sources()
-                : Stream.concat(round.sources().stream(), Stream.of(find(target))).toList();
+                ? compaction.sources()
+                : Stream.concat(compaction.sources().stream(), Stream.of(find(target))).toList();
     }
 
     Target bottomTarget() {
@@ -139,8 +141,8 @@ final class Tree {
                 .orElseThrow(() -> new IllegalStateException("there is no run " + id));
     }
 
-    private Round roundInto(long into) {
-        return new Round(
+    private Compaction compactionInto(long into) {
+        return new Compaction(
                 runs.stream().filter(run -> run.into() == into).toList(),
                 new Target(into, find(into).level()));
     }

@@ -5,10 +5,10 @@
  * kept. They return a version edit, which the background tasks in {@code engine.tree} install; one
  * flush and one compaction step may run concurrently.
  *
- * <p>A <i>round</i> is one complete compaction of adjacent <i>source</i> runs into the
- * <i>target</i> run directly below them. It proceeds in key order in <i>steps</i>, each of which is
- * one durable version edit. A table that a step has consumed only in part is <i>cut</i>: the
- * version records a new first key for it, and the file is unchanged.
+ * <p>A <i>compaction</i> merges adjacent <i>source</i> runs into the <i>target</i> run directly
+ * below them. It proceeds in key order in <i>steps</i>, each of which is one durable version edit.
+ * A table that a step has consumed only in part is <i>cut</i>: the version records a new first key
+ * for it, and the file is unchanged.
  */
 @NullMarked
 package dev.logkv.engine.compaction;

@@ -24,7 +24,7 @@ import java.lang.foreign.MemorySegment;
 public final class Operation {
 
     /** The maximum size of the header, which precedes the key. */
-    public static final int HEAD_BYTES_MAX = 1 + 3 * Varint.BYTES_MAX + Long.BYTES;
+    public static final int HEADER_BYTES_MAX = 1 + 3 * Varint.BYTES_MAX + Long.BYTES;
 
     /** The value of {@link #expiryMillis()} for an operation that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
@@ -44,16 +44,16 @@ public final class Operation {
     /** Decodes the operation at an offset. The bytes must have been validated. */
     public Operation at(MemorySegment bytes, long offset) {
         setBytes(bytes);
-        long head = commonHead(bytes, offset);
-        if (head == 0) {
-            readHead(offset);
+        long header = commonHeader(bytes, offset);
+        if (header == 0) {
+            readHeader(offset);
         } else {
             kind = OperationKind.PUT;
-            bucket = bucketOf(head);
-            keyBytes = keyBytesOf(head);
+            bucket = bucketOf(header);
+            keyBytes = keyBytesOf(header);
             expiryMillis = NEVER;
-            valueBytes = valueBytesOf(head);
-            keyOffset = offset + headBytesOf(head);
+            valueBytes = valueBytesOf(header);
+            keyOffset = offset + headerBytesOf(header);
         }
         return this;
     }
@@ -64,36 +64,36 @@ public final class Operation {
      * length and a one- or two-byte value length. It takes one memory access instead of five, each
      * of which checks the segment's bounds and liveness.
      */
-    private static long commonHead(MemorySegment bytes, long offset) {
-        long head = offset > bytes.byteSize() - Long.BYTES ? 0 : Segments.u64(bytes, offset);
-        return isCommon(head) ? head : 0;
+    private static long commonHeader(MemorySegment bytes, long offset) {
+        long header = offset > bytes.byteSize() - Long.BYTES ? 0 : Segments.u64(bytes, offset);
+        return isCommon(header) ? header : 0;
     }
 
-    private static boolean isCommon(long head) {
-        return (byte) head == OperationKind.PUT
-                && (head & 0x80_80_00L) == 0
-                && (!hasLongValue(head) || (head & 0x80_00_00_00_00L) == 0);
+    private static boolean isCommon(long header) {
+        return (byte) header == OperationKind.PUT
+                && (header & 0x80_80_00L) == 0
+                && (!hasLongValue(header) || (header & 0x80_00_00_00_00L) == 0);
     }
 
-    private static boolean hasLongValue(long head) {
-        return (head & 0x80_00_00_00L) != 0;
+    private static boolean hasLongValue(long header) {
+        return (header & 0x80_00_00_00L) != 0;
     }
 
-    private static int bucketOf(long head) {
-        return (int) (head >>> 8) & 0x7f;
+    private static int bucketOf(long header) {
+        return (int) (header >>> 8) & 0x7f;
     }
 
-    private static int keyBytesOf(long head) {
-        return (int) (head >>> 16) & 0x7f;
+    private static int keyBytesOf(long header) {
+        return (int) (header >>> 16) & 0x7f;
     }
 
-    private static int valueBytesOf(long head) {
-        int low = (int) (head >>> 24) & 0x7f;
-        return hasLongValue(head) ? low | ((int) (head >>> 32) & 0x7f) << 7 : low;
+    private static int valueBytesOf(long header) {
+        int low = (int) (header >>> 24) & 0x7f;
+        return hasLongValue(header) ? low | ((int) (header >>> 32) & 0x7f) << 7 : low;
     }
 
-    private static int headBytesOf(long head) {
-        return hasLongValue(head) ? 5 : 4;
+    private static int headerBytesOf(long header) {
+        return hasLongValue(header) ? 5 : 4;
     }
 
     /** A cursor's memory rarely changes, and storing a reference costs a GC write barrier. */
@@ -103,7 +103,7 @@ public final class Operation {
         }
     }
 
-    private void readHead(long offset) {
+    private void readHeader(long offset) {
         kind = Segments.u8(bytes, offset);
         long at = offset + 1;
         bucket = Varint.read(bytes, at);
@@ -187,11 +187,11 @@ public final class Operation {
     /** Returns the size that this operation has with its value inline. */
     public long inlineBytes() {
         byte whole = isSeparated() ? OperationKind.whole(kind) : kind;
-        return (long) headBytes(whole) + keyBytes + valueBytes;
+        return (long) headerBytes(whole) + keyBytes + valueBytes;
     }
 
     /** Returns the size of the header if this operation is encoded with the given kind. */
-    public int headBytes(byte kind) {
+    public int headerBytes(byte kind) {
         int count = 1 + Varint.bytes(bucket) + Varint.bytes(keyBytes);
         if (OperationKind.hasValue(kind)) {
             count += Varint.bytes(valueBytes) + (OperationKind.expires(kind) ? Long.BYTES : 0);
@@ -200,7 +200,7 @@ public final class Operation {
     }
 
     /** Writes the header, with the given kind, and the key. Returns the index after them. */
-    public int writeHead(byte[] target, int index, byte kind) {
+    public int writeHeaderAndKey(byte[] target, int index, byte kind) {
         int at = writeHeader(target, index, kind, bucket, keyBytes, valueBytes, expiryMillis);
         Bytes.copy(bytes, keyOffset, target, at, keyBytes);
         return at + keyBytes;
@@ -223,11 +223,11 @@ public final class Operation {
      * point reads need not allocate an instance.
      */
     public static boolean isOn(MemorySegment bytes, long offset, int bucket, byte[] key) {
-        long head = commonHead(bytes, offset);
-        if (head != 0) {
-            return keyBytesOf(head) == key.length
-                    && bucketOf(head) == bucket
-                    && Keys.equal(bytes, offset + headBytesOf(head), key);
+        long header = commonHeader(bytes, offset);
+        if (header != 0) {
+            return keyBytesOf(header) == key.length
+                    && bucketOf(header) == bucket
+                    && Keys.equal(bytes, offset + headerBytesOf(header), key);
         }
         long at = offset + 1;
         if (Varint.read(bytes, at) != bucket) {
@@ -250,9 +250,9 @@ public final class Operation {
 
     /** Returns the end offset of the operation at an offset, without needing an instance. */
     public static long endOf(MemorySegment bytes, long offset) {
-        long head = commonHead(bytes, offset);
-        if (head != 0) {
-            return offset + headBytesOf(head) + keyBytesOf(head) + valueBytesOf(head);
+        long header = commonHeader(bytes, offset);
+        if (header != 0) {
+            return offset + headerBytesOf(header) + keyBytesOf(header) + valueBytesOf(header);
         }
         long at = offset + 1;
         at += Varint.bytes(Varint.read(bytes, at));
@@ -275,7 +275,7 @@ public final class Operation {
      * @param expiryMillis for {@link OperationKind#PUT_EXPIRING} only
      * @return the index after the key
      */
-    public static int writeHead(
+    public static int writeHeaderAndKey(
             byte[] target,
             int index,
             byte kind,
@@ -298,7 +298,7 @@ public final class Operation {
             long expiryMillis) {
         target[index] = kind;
         if (kind == OperationKind.PUT && (bucket | keyBytes | valueBytes) < 0x80) {
-            target[index + 1] = (byte) bucket; // each varint takes one byte; see commonHead
+            target[index + 1] = (byte) bucket; // each varint takes one byte; see commonHeader
             target[index + 2] = (byte) keyBytes;
             target[index + 3] = (byte) valueBytes;
             return index + 4;
@@ -342,9 +342,9 @@ public final class Operation {
      * @return the end offset, at most {@code to}, or -1 if the bytes are malformed
      */
     public static long tabledEndChecked(MemorySegment bytes, long from, long to) {
-        long head = commonHead(bytes, from);
-        if (head != 0 && hasLongValue(head) == valueBytesOf(head) >= 0x80) {
-            long end = from + headBytesOf(head) + keyBytesOf(head) + valueBytesOf(head);
+        long header = commonHeader(bytes, from);
+        if (header != 0 && hasLongValue(header) == valueBytesOf(header) >= 0x80) {
+            long end = from + headerBytesOf(header) + keyBytesOf(header) + valueBytesOf(header);
             return end <= to ? end : -1;
         }
         boolean known = OperationKind.isTabled(Segments.u8(bytes, from));

@@ -79,8 +79,8 @@ final class BusyFiles {
         }
     }
 
-    /** Adopts the files that an earlier writer could not delete. */
-    static void adopt(Path directory) {
+    /** Retries deleting the files that an earlier writer could not delete. */
+    static void sweepLeftovers(Path directory) {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             left.forEach(PENDING::add);
         } catch (IOException | DirectoryIteratorException e) {

@@ -294,7 +294,7 @@ final class DiskDirectory implements Directory {
     public synchronized void lock() throws IOException {
         lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path, mounts));
         if (inode == null) {
-            BusyFiles.adopt(path);
+            BusyFiles.sweepLeftovers(path);
         }
         try {
             writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);

@@ -60,7 +60,7 @@ public final class Quota {
     }
 
     /** Counts a file that existed before the quota. */
-    synchronized void adopt(String name, long bytes) {
+    synchronized void countExisting(String name, long bytes) {
         Account account = accountOf(name);
         account.bytes = inBlocks(bytes);
         usedBytes += account.bytes;

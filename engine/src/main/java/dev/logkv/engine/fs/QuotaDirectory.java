@@ -18,7 +18,7 @@ public record QuotaDirectory(Directory directory, Quota quota) implements Direct
         var quota = new Quota(bytesMax);
         for (String name : directory.list()) {
             try (StoreFile file = directory.openIfPresent(name)) {
-                quota.adopt(name, file == null ? 0 : file.size());
+                quota.countExisting(name, file == null ? 0 : file.size());
             }
         }
         return new QuotaDirectory(directory, quota);

@@ -220,16 +220,16 @@ final class BucketIndexes {
         }
         building.lock();
         try {
-            adoptAndBuild(indexes);
+            registerAndBuild(indexes);
         } finally {
             building.unlock();
         }
     }
 
-    private void adoptAndBuild(List<Declared> indexes) {
+    private void registerAndBuild(List<Declared> indexes) {
         List<String> known = layout.indexes().stream().map(Live::name).toList();
         try {
-            adopt(indexes);
+            register(indexes);
             build(
                     indexes.stream()
                             .filter(each -> !each.index().isDeferred())
@@ -265,7 +265,7 @@ final class BucketIndexes {
     }
 
     /** Puts each index into the layout, with its stored content if that can be trusted. */
-    private synchronized void adopt(List<Declared> indexes) {
+    private synchronized void register(List<Declared> indexes) {
         checkExists();
         host.refuseWrites(records, true);
         store.entries(); // creates the bucket
@@ -289,7 +289,7 @@ final class BucketIndexes {
             }
         }
         if (!untrusted.isEmpty()) {
-            write(this::touch); // follows each write of bytes that was admitted before the refusal
+            write(this::touch); // follows each write of bytes that was accepted before the refusal
         }
         Set<String> wrong;
         try (Snapshot snapshot = host.db().snapshot()) { // writers wait in dropUndeclared

@@ -19,9 +19,9 @@ final class EntryBuffer implements AutoCloseable {
     static final long FROM = Long.BYTES;
 
     /** The maximum size of a put's header: kind, three varints and the expiry. */
-    private static final int HEAD_BYTES_MAX = 24;
+    private static final int HEADER_BYTES_MAX = 24;
 
-    private final byte[] head = new byte[HEAD_BYTES_MAX + Short.MAX_VALUE * 2 + 1];
+    private final byte[] headerAndKey = new byte[HEADER_BYTES_MAX + Short.MAX_VALUE * 2 + 1];
     private Arena arena = Arena.ofShared();
     private MemorySegment bytes;
     private long end = FROM;
@@ -49,12 +49,12 @@ final class EntryBuffer implements AutoCloseable {
 
     /** Returns whether a put is sure to fit. */
     boolean fits(byte[] key, byte[] value) {
-        return end + HEAD_BYTES_MAX + key.length + value.length <= bytes.byteSize();
+        return end + HEADER_BYTES_MAX + key.length + value.length <= bytes.byteSize();
     }
 
     /** Makes room for a put that does not fit. */
     void growFor(byte[] key, byte[] value) {
-        ensure(end + HEAD_BYTES_MAX + key.length + value.length);
+        ensure(end + HEADER_BYTES_MAX + key.length + value.length);
     }
 
     /** Grows the buffer to at least the given capacity. */
@@ -78,8 +78,10 @@ final class EntryBuffer implements AutoCloseable {
     void add(int bucket, byte[] key, byte[] value, long expiryMillis) {
         byte kind =
                 expiryMillis == Operation.NEVER ? OperationKind.PUT : OperationKind.PUT_EXPIRING;
-        int length = Operation.writeHead(head, 0, kind, bucket, key, value.length, expiryMillis);
-        MemorySegment.copy(head, 0, bytes, ValueLayout.JAVA_BYTE, end, length);
+        int length =
+                Operation.writeHeaderAndKey(
+                        headerAndKey, 0, kind, bucket, key, value.length, expiryMillis);
+        MemorySegment.copy(headerAndKey, 0, bytes, ValueLayout.JAVA_BYTE, end, length);
         MemorySegment.copy(value, 0, bytes, ValueLayout.JAVA_BYTE, end + length, value.length);
         last = end;
         end += length + value.length;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.load;
 
-import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
 import dev.logkv.engine.compaction.TableOutputs;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.ValueOutput;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
@@ -198,7 +198,7 @@ final class LoadTables implements AutoCloseable {
                         },
                         _ -> false,
                         ValueOutput.NO_SEGMENT),
-                Progress.free());
+                WorkControl.neverCancelled());
     }
 
     private void finish(TableOutputs outputs) throws IOException {

@@ -31,15 +31,15 @@ public final class RecordEncoder {
 
     private final CRC32C crc = new CRC32C();
 
-    private int headBytes;
+    private int encodedBytes;
     private byte[] body = {};
     private int bodyBytes;
 
     /** Starts a record with one operation. The value is not copied yet. */
     void startOperation(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
-        makeRoom((long) Operation.HEAD_BYTES_MAX + key.length + value.length);
-        headBytes =
-                Operation.writeHead(
+        makeRoom((long) Operation.HEADER_BYTES_MAX + key.length + value.length);
+        encodedBytes =
+                Operation.writeHeaderAndKey(
                         bytes,
                         RecordFormat.HEADER_BYTES,
                         kind,
@@ -54,7 +54,7 @@ public final class RecordEncoder {
     /** Starts a record of already encoded operations. They are not copied yet. */
     void startBatch(byte[] operations, int length) {
         makeRoom(length);
-        headBytes = RecordFormat.HEADER_BYTES;
+        encodedBytes = RecordFormat.HEADER_BYTES;
         body = operations;
         bodyBytes = length;
     }
@@ -68,7 +68,7 @@ public final class RecordEncoder {
 
     /** Returns the record's length in bytes, which may exceed the format's limit. */
     long recordBytes() {
-        return (long) headBytes + bodyBytes;
+        return (long) encodedBytes + bodyBytes;
     }
 
     /** Returns whether the whole record fits the array, and so can be staged. */
@@ -95,9 +95,9 @@ public final class RecordEncoder {
         Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.SEQUENCE_DELTA, sequenceDelta);
         Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.TIME_DELTA, timeDelta);
         Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.DURABLE_DISTANCE, durableDistance);
-        int copied = Math.min(bodyBytes, bytes.length - headBytes);
-        System.arraycopy(body, 0, bytes, headBytes, copied);
-        int filled = headBytes + copied;
+        int copied = Math.min(bodyBytes, bytes.length - encodedBytes);
+        System.arraycopy(body, 0, bytes, encodedBytes, copied);
+        int filled = encodedBytes + copied;
         crc.reset();
         crc.update(bytes, RecordFormat.LENGTH, filled - RecordFormat.LENGTH);
         int checksum;

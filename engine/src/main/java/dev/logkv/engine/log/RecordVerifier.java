@@ -143,15 +143,15 @@ public final class RecordVerifier implements LogVerifier {
 
     private boolean isIntact(PieceSums sums, long offset, boolean withValue) {
         // A corrupt header gives a wrong end, but is itself among the verified bytes.
-        long headEnd = offset + Operation.HEAD_BYTES_MAX;
-        if (headEnd > bytes.byteSize() && !sums.matches(offset, headEnd)) {
+        long headerEnd = offset + Operation.HEADER_BYTES_MAX;
+        if (headerEnd > bytes.byteSize() && !sums.matches(offset, headerEnd)) {
             return false; // decoding it could read past the mapping
         }
         long end =
                 withValue
                         ? Operation.endOf(bytes, offset)
                         : new Operation().at(bytes, offset).valueOffset();
-        return sums.matches(offset, Math.max(end, headEnd));
+        return sums.matches(offset, Math.max(end, headerEnd));
     }
 
     /**

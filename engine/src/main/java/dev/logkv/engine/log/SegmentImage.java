@@ -31,7 +31,7 @@ public record SegmentImage(
     public static final int PIECE_BYTES = 256 << 10;
 
     /** The page with the header. */
-    private static final int HEAD_BYTES = 4 << 10;
+    private static final int FIRST_PAGE_BYTES = 4 << 10;
 
     /**
      * Opens and maps a segment file.
@@ -70,7 +70,9 @@ public record SegmentImage(
                                 size));
             }
             file.read(
-                    0, MemorySegment.ofArray(new byte[HEAD_BYTES])); // a fault would read megabytes
+                    0,
+                    MemorySegment.ofArray(
+                            new byte[FIRST_PAGE_BYTES])); // a fault would read megabytes
             return new SegmentImage(files, number, file, file.map(size, writable, arena), arena);
         } catch (Throwable failure) {
             arena.close();

@@ -59,7 +59,7 @@ final class EntrySorter {
     private final int[][] ends = new int[2 * Long.BYTES][];
 
     /** Empty if the entries are too few to be partitioned. */
-    private final int[] heads;
+    private final int[] nextFree;
 
     private final Operation left = new Operation();
     private final Operation right = new Operation();
@@ -80,7 +80,7 @@ final class EntrySorter {
         this.entries = entries;
         this.numbers = numbers;
         this.windows = new long[numbers.length];
-        this.heads = new int[numbers.length > SMALL_GROUP ? BYTE_VALUES : 0];
+        this.nextFree = new int[numbers.length > SMALL_GROUP ? BYTE_VALUES : 0];
     }
 
     /** Sorts entry numbers in place, and returns them. */
@@ -283,18 +283,18 @@ final class EntrySorter {
         }
         int at = from;
         for (int part = 0; part < BYTE_VALUES; part++) {
-            heads[part] = at;
+            nextFree[part] = at;
             at += partEnds[part];
             partEnds[part] = at;
         }
         for (int part = 0; part < BYTE_VALUES; part++) {
-            while (heads[part] < partEnds[part]) {
-                int hole = heads[part]++;
+            while (nextFree[part] < partEnds[part]) {
+                int hole = nextFree[part]++;
                 long window = windows[hole];
                 int number = numbers[hole];
                 int target = byteOf(window, shift);
                 while (target != part) {
-                    int next = heads[target]++;
+                    int next = nextFree[target]++;
                     long displacedWindow = windows[next];
                     int displacedNumber = numbers[next];
                     windows[next] = window;

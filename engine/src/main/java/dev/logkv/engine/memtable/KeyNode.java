@@ -127,12 +127,12 @@ final class KeyNode {
         if (outside != 0) {
             return outside < 0 ? ~0 : ~slots.length;
         }
-        long head = Keys.prefix(key, prefix.length) >>> Integer.SIZE;
+        long wanted = Keys.prefix(key, prefix.length) >>> Integer.SIZE;
         int low = 0;
         int high = slots.length;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = Long.compare(slots[middle] >>> Integer.SIZE, head);
+            int order = Long.compare(slots[middle] >>> Integer.SIZE, wanted);
             if (order == 0) {
                 Operation other = entries.peek(number(middle));
                 order =

@@ -432,12 +432,12 @@ public final class ReadPath {
             // Without gaps, scans are cheap enough. A verifying reader checks its entries each
             // time.
             boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
-            RangeHead head = usesCache ? view.heads.find(reader, keys, limit) : null;
+            FirstEntries first = usesCache ? view.scanCache.find(reader, keys, limit) : null;
             LiveEntries entries;
-            if (head == null) {
+            if (first == null) {
                 entries = LiveEntries.open(reader, keys, overlay);
             } else {
-                SkippingCursor[] sources = {head.cursor((int) limit)};
+                SkippingCursor[] sources = {first.cursor((int) limit)};
                 var deletions = new ScanDeletions(view, visible, keys.reversed());
                 entries = new LiveEntries(reader.withoutGaps(), keys, sources, deletions, overlay);
             }

@@ -196,8 +196,8 @@ final class TableRunCursor implements SkippingCursor {
 
     private static Operation tombstone(BucketKey place) {
         byte[] key = place.key();
-        byte[] bytes = new byte[Operation.HEAD_BYTES_MAX + key.length + Long.BYTES];
-        Operation.writeHead(
+        byte[] bytes = new byte[Operation.HEADER_BYTES_MAX + key.length + Long.BYTES];
+        Operation.writeHeaderAndKey(
                 bytes, 0, OperationKind.DELETE, place.bucket(), key, 0, Operation.NEVER);
         return new Operation().at(Arena.ofAuto().allocateFrom(Layouts.U8, bytes), 0);
     }

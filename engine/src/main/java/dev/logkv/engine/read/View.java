@@ -40,7 +40,7 @@ public final class View {
     /** Shared with the store's earlier and later views. */
     final SkipHints hints;
 
-    final HeadCache heads = new HeadCache();
+    final ScanCache scanCache = new ScanCache();
 
     /** Null in a writable store. */
     final @Nullable RecycleGuard guard;

@@ -216,9 +216,10 @@ final class BatchBuilder implements Batch {
     }
 
     private void append(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
-        reserve((long) Operation.HEAD_BYTES_MAX + key.length + value.length);
+        reserve((long) Operation.HEADER_BYTES_MAX + key.length + value.length);
         int valueFrom =
-                Operation.writeHead(encoded, length, kind, bucket, key, value.length, expiryMillis);
+                Operation.writeHeaderAndKey(
+                        encoded, length, kind, bucket, key, value.length, expiryMillis);
         System.arraycopy(value, 0, encoded, valueFrom, value.length);
         if (own != null) {
             own.add(kind, bucket, key, value, valueFrom, expiryMillis);

@@ -8,8 +8,8 @@ import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.SegmentStats;
 import dev.logkv.Stats.TreeStats;
 import dev.logkv.Stats.ValueSegmentStats;
-import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Quarantine;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.memtable.Memtable;
@@ -42,7 +42,7 @@ final class StatsReport {
 
     static long liveBytes(StoreParts parts) {
         long nowMillis = parts.expiryClock().millis();
-        Progress untilClosed = new Progress(parts.health()::isClosed);
+        WorkControl untilClosed = new WorkControl(parts.health()::isClosed);
         try {
             return parts.environment()
                     .scheduler()
@@ -188,7 +188,7 @@ final class StatsReport {
     private static long reclaimableBytes(StoreParts parts) {
         if (parts.health().isForReading() || !parts.garbage().hasMeasured()) {
             long nowMillis = parts.snapshots().expiryMillis(parts.expiryClock());
-            Progress untilClosed = new Progress(parts.health()::isClosed);
+            WorkControl untilClosed = new WorkControl(parts.health()::isClosed);
             try {
                 parts.environment()
                         .scheduler()

@@ -179,11 +179,11 @@ class StoreBucket implements Bucket {
             throw droppedException();
         }
         if (access != Access.FREE) {
-            admit();
+            checkAccess();
         }
     }
 
-    private void admit() {
+    private void checkAccess() {
         if (access == Access.REPORTED) {
             synchronized (guard) {
                 if (access == Access.REPORTED) {

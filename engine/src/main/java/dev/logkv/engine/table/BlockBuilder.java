@@ -106,7 +106,7 @@ final class BlockBuilder {
             return;
         }
         int needed =
-                Varint.LONG_BYTES_MAX + Operation.HEAD_BYTES_MAX + keyBytes + ValuePointer.BYTES;
+                Varint.LONG_BYTES_MAX + Operation.HEADER_BYTES_MAX + keyBytes + ValuePointer.BYTES;
         if (needed > bytes.length || blockBytes > bytes.length) {
             bytes = new byte[Math.max(blockBytes, needed)];
         }
@@ -118,22 +118,22 @@ final class BlockBuilder {
      * Begins an entry with its sequence number, and returns its offset in the block. The caller
      * then appends the operation.
      */
-    int startEntry(long sequence, int headBytes, int keyBytes, long entryBytes) {
+    int startEntry(long sequence, int headerBytes, int keyBytes, long entryBytes) {
         int offset = filled;
         filled = Varint.write(bytes, offset, sequence);
         entriesBytes += entryBytes;
         if (plain == null) {
             EntryLayout.writeOffset(offsets, 0, entries, offset);
         } else {
-            plain.note(sequence, filled, headBytes, keyBytes, (int) entriesBytes);
+            plain.note(sequence, filled, headerBytes, keyBytes, (int) entriesBytes);
         }
         entries++;
         return offset;
     }
 
     /** Appends the header, with the given kind, and the key of an operation. */
-    void appendHead(Operation operation, byte kind) {
-        filled = operation.writeHead(bytes, filled, kind);
+    void appendHeaderAndKey(Operation operation, byte kind) {
+        filled = operation.writeHeaderAndKey(bytes, filled, kind);
     }
 
     void appendPointer(long segment, long offset, int checksum) {

@@ -27,8 +27,8 @@ final class BlockPacker {
     byte[] stored(PlainBlock block) {
         int dataBytes = block.dataBytes();
         reserve(dataBytes + block.entries * Varint.LONG_BYTES_MAX);
-        int headsEnd = packHeads(block);
-        int keysEnd = packKeys(block, headsEnd);
+        int headersEnd = packHeaders(block);
+        int keysEnd = packKeys(block, headersEnd);
         int valuesEnd = keysEnd;
         for (int i = 0; i < block.entries; i++) {
             valuesEnd = append(block.bytes, block.values[i], block.ends[i], valuesEnd);
@@ -42,7 +42,9 @@ final class BlockPacker {
         }
         int headerBytes = 0;
         for (int length :
-                new int[] {headsEnd, keysEnd - headsEnd, valuesEnd - keysEnd, compressedBytes}) {
+                new int[] {
+                    headersEnd, keysEnd - headersEnd, valuesEnd - keysEnd, compressedBytes
+                }) {
             headerBytes = Varint.write(header, headerBytes, length);
         }
         if (headerBytes + compressedBytes > dataBytes - Math.max(1, dataBytes / GAIN_MIN)) {
@@ -53,12 +55,12 @@ final class BlockPacker {
         return stored;
     }
 
-    private int packHeads(PlainBlock block) {
+    private int packHeaders(PlainBlock block) {
         int to = 0;
         long previous = 0;
         for (int i = 0; i < block.entries; i++) {
             to = Varint.write(packed, to, PackedBlock.delta(previous, block.sequences[i]));
-            to = append(block.bytes, block.heads[i], block.keys[i], to);
+            to = append(block.bytes, block.headers[i], block.keys[i], to);
             previous = block.sequences[i];
         }
         return to;

@@ -275,18 +275,18 @@ final class Blocks {
     }
 
     /** Returns the first entry of a block. A packed block is decompressed only up to its key. */
-    LargeEntries.Head head(int block) {
+    LargeEntries.Entry firstEntry(int block) {
         if (!isPacked(block)) {
             MemorySegment bytes = read(block);
             Operation first = new Operation();
-            return new LargeEntries.Head(
+            return new LargeEntries.Entry(
                     EntryLayout.read(bytes, start(block, bytes), first), first);
         }
         touch(block);
         BlockCompressor algorithm = compressorOf(block);
         byte[] stored = stored(block);
         try {
-            return new PackedBlock(stored, algorithm, new byte[0]).head();
+            return new PackedBlock(stored, algorithm, new byte[0]).firstEntry();
         } catch (RuntimeException e) {
             throw malformed(block, e);
         }

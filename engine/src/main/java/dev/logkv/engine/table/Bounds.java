@@ -20,7 +20,7 @@ import java.util.Locale;
 final class Bounds {
 
     /** Size of an encoded bound without its key. */
-    static final int HEAD_BYTES = 8;
+    static final int HEADER_BYTES = 8;
 
     private static final int KEY_BYTES = 4;
 
@@ -28,7 +28,7 @@ final class Bounds {
 
     /** Returns the encoded size of a bound. */
     static int bytes(BucketKey place) {
-        return HEAD_BYTES + place.key().length;
+        return HEADER_BYTES + place.key().length;
     }
 
     /** Writes a bound and returns the offset after it. */
@@ -36,8 +36,8 @@ final class Bounds {
         byte[] key = place.key();
         bytes.set(Layouts.U32, offset, place.bucket());
         bytes.set(Layouts.U32, offset + KEY_BYTES, key.length);
-        MemorySegment.copy(key, 0, bytes, ValueLayout.JAVA_BYTE, offset + HEAD_BYTES, key.length);
-        return offset + HEAD_BYTES + key.length;
+        MemorySegment.copy(key, 0, bytes, ValueLayout.JAVA_BYTE, offset + HEADER_BYTES, key.length);
+        return offset + HEADER_BYTES + key.length;
     }
 
     /**
@@ -47,12 +47,12 @@ final class Bounds {
      * @throws LogKVException.Corruption if it extends past {@code end}
      */
     static BucketKey read(MemorySegment bytes, long offset, long end, String name) {
-        if (end - offset < HEAD_BYTES) {
+        if (end - offset < HEADER_BYTES) {
             throw new LogKVException.Corruption(name, offset, "a key bound is truncated");
         }
         int bucket = bytes.get(Layouts.U32, offset);
         int keyBytes = bytes.get(Layouts.U32, offset + KEY_BYTES);
-        if (bucket < 0 || keyBytes < 0 || keyBytes > end - offset - HEAD_BYTES) {
+        if (bucket < 0 || keyBytes < 0 || keyBytes > end - offset - HEADER_BYTES) {
             throw new LogKVException.Corruption(
                     name,
                     offset,
@@ -62,6 +62,6 @@ final class Bounds {
                             bucket,
                             keyBytes));
         }
-        return new BucketKey(bucket, Bytes.copy(bytes, offset + HEAD_BYTES, keyBytes));
+        return new BucketKey(bucket, Bytes.copy(bytes, offset + HEADER_BYTES, keyBytes));
     }
 }

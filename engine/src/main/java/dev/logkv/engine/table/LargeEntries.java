@@ -30,7 +30,7 @@ final class LargeEntries {
             new SoftReference<>(null);
 
     /** The sequence number and the operation of an entry, whose value may be missing. */
-    record Head(long sequence, Operation operation) {}
+    record Entry(long sequence, Operation operation) {}
 
     LargeEntries(Blocks blocks, BlockIndex index, long table) {
         this.blocks = blocks;
@@ -68,7 +68,7 @@ final class LargeEntries {
     MemorySegment stub(int block) {
         byte[] stub = cached(block);
         if (stub == null) {
-            stub = encode(blocks.head(block), block);
+            stub = encode(blocks.firstEntry(block), block);
             MappedReads.settle();
             AtomicReferenceArray<byte @Nullable []> all = stubs.get();
             if (all == null) {
@@ -85,15 +85,15 @@ final class LargeEntries {
         return all == null ? null : all.get(block);
     }
 
-    private byte[] encode(Head head, int block) {
-        Operation operation = head.operation();
+    private byte[] encode(Entry entry, int block) {
+        Operation operation = entry.operation();
         boolean hasValue = OperationKind.isPut(operation.kind());
         byte kind = hasValue ? OperationKind.separated(operation.kind()) : operation.kind();
         int pointer =
-                Varint.bytes(head.sequence()) + operation.headBytes(kind) + operation.keyBytes();
+                Varint.bytes(entry.sequence()) + operation.headerBytes(kind) + operation.keyBytes();
         byte[] stub =
                 new byte[pointer + (hasValue ? ValuePointer.BYTES : 0) + EntryLayout.OFFSET_BYTES];
-        operation.writeHead(stub, Varint.write(stub, 0, head.sequence()), kind);
+        operation.writeHeaderAndKey(stub, Varint.write(stub, 0, entry.sequence()), kind);
         if (hasValue) {
             DeferredValue.write(stub, pointer, table, block);
         }

@@ -23,7 +23,7 @@ final class MappedBlocks {
     private static final int LENGTH_MAX = (1 << LENGTH_BITS) - 1;
 
     /** The least {@link #likelyBytes}, so that a header is verified before it is decoded. */
-    private static final int HEAD_BYTES_MAX = Varint.LONG_BYTES_MAX + Operation.HEAD_BYTES_MAX;
+    private static final int HEADER_BYTES_MAX = Varint.LONG_BYTES_MAX + Operation.HEADER_BYTES_MAX;
 
     /** The most {@link #likelyBytes}; the hardware prefetcher loads the rest of an entry. */
     private static final int LIKELY_BYTES_MAX = 256;
@@ -56,7 +56,7 @@ final class MappedBlocks {
                 new long[footer.isPacked() || footer.compression() != 0 ? 0 : index.blocks()];
         this.sums = new SumArray((footer.locatorOffset() >> PieceSums.PIECE_BITS) + index.blocks());
         long mean = footer.properties().dataBytes() / Math.max(1, footer.properties().entries());
-        this.likelyBytes = Math.clamp(mean, HEAD_BYTES_MAX, LIKELY_BYTES_MAX);
+        this.likelyBytes = Math.clamp(mean, HEADER_BYTES_MAX, LIKELY_BYTES_MAX);
     }
 
     /** Returns whether the table is uncompressed, and memory is not scarce. */

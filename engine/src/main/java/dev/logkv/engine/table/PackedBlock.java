@@ -15,9 +15,9 @@ import java.util.function.IntUnaryOperator;
  * {@linkplain #unpack unpacks} it.
  *
  * <pre>
- * stored := heads bytes, keys bytes, values bytes, compressed bytes: varints; compress(packed)
- * packed := head for each entry, key for each entry, value or value pointer for each entry
- * head   := sequence delta varlong, the operation's header
+ * stored := headers bytes, keys bytes, values bytes, compressed bytes: varints; compress(packed)
+ * packed := header for each entry, key for each entry, value or value pointer for each entry
+ * header := sequence delta varlong, the operation's header
  * key    := shared bytes varint, the remaining bytes
  * </pre>
  *
@@ -41,7 +41,7 @@ final class PackedBlock {
     /** The index of the next number to read. */
     private int at;
 
-    private final int headsEnd;
+    private final int headersEnd;
     private final int keysEnd;
     private final int valuesEnd;
     private final IntUnaryOperator decompression;
@@ -76,8 +76,8 @@ final class PackedBlock {
      */
     PackedBlock(byte[] stored, BlockCompressor compressor, byte[] scratch) {
         bytes = stored;
-        headsEnd = length();
-        keysEnd = headsEnd + length();
+        headersEnd = length();
+        keysEnd = headersEnd + length();
         valuesEnd = keysEnd + length();
         int compressedBytes = length();
         require(valuesEnd <= IndexLayout.COMPRESSED_BYTES_MAX);
@@ -85,7 +85,7 @@ final class PackedBlock {
         System.arraycopy(stored, at, stored, 0, compressedBytes);
         bytes = valuesEnd <= scratch.length ? scratch : new byte[valuesEnd];
         decompression = compressor.decompressOnDemand(stored, compressedBytes, bytes, valuesEnd);
-        suffixEnd = headsEnd;
+        suffixEnd = headersEnd;
         valueEnd = keysEnd;
     }
 
@@ -93,13 +93,13 @@ final class PackedBlock {
     PackedBlock(byte[] decompressed) {
         ByteBuffer ends = ByteBuffer.wrap(decompressed);
         bytes = decompressed;
-        headsEnd = ENDS_BYTES + ends.getInt();
+        headersEnd = ENDS_BYTES + ends.getInt();
         keysEnd = ENDS_BYTES + ends.getInt();
         valuesEnd = ENDS_BYTES + ends.getInt();
         decompression = IntUnaryOperator.identity();
         available = valuesEnd;
         headerEnd = ENDS_BYTES;
-        suffixEnd = headsEnd;
+        suffixEnd = headersEnd;
         valueEnd = keysEnd;
     }
 
@@ -111,7 +111,7 @@ final class PackedBlock {
     byte[] decompressed() {
         need(valuesEnd);
         return ByteBuffer.allocate(decompressedBytes())
-                .putInt(headsEnd)
+                .putInt(headersEnd)
                 .putInt(keysEnd)
                 .putInt(valuesEnd)
                 .put(bytes, 0, valuesEnd)
@@ -183,7 +183,7 @@ final class PackedBlock {
     }
 
     /** Returns the first entry, without its value. */
-    LargeEntries.Head head() {
+    LargeEntries.Entry firstEntry() {
         require(next());
         byte[] copy = new byte[headerEnd - header + keyBytes];
         append(suffix, suffixEnd, copy, append(header, headerEnd, copy, 0));
@@ -191,7 +191,7 @@ final class PackedBlock {
         long end = (long) copy.length + valueEnd - value;
         require(Operation.tabledEndChecked(operation, 0, end) == end); // reads only the header
         Operation first = new Operation().at(operation, 0);
-        return new LargeEntries.Head(sequence, first);
+        return new LargeEntries.Entry(sequence, first);
     }
 
     /** Decompresses the packed bytes up to an index, or all that there are. */
@@ -243,11 +243,11 @@ final class PackedBlock {
     }
 
     private boolean next() {
-        if (headerEnd == headsEnd) {
+        if (headerEnd == headersEnd) {
             require(suffixEnd == keysEnd && valueEnd == valuesEnd);
             return false;
         }
-        need(headsEnd);
+        need(headersEnd);
         at = headerEnd;
         long delta = number();
         sequence = (sequence + ((delta >>> 1) ^ -(delta & 1))) & Long.MAX_VALUE;
@@ -267,7 +267,7 @@ final class PackedBlock {
         value = valueEnd;
         valueEnd = value + Operation.storedBytes(kind, valueBytes);
         require(
-                headerEnd <= headsEnd
+                headerEnd <= headersEnd
                         && sharedBytes <= Math.min(previousKeyBytes, keyBytes)
                         && suffixEnd <= keysEnd
                         && valueEnd >= value

@@ -16,7 +16,7 @@ final class PlainBlock {
 
     // For each entry: its sequence number, and the offsets of its header, key, value and end.
     final long[] sequences = new long[ENTRIES_MAX];
-    final int[] heads = new int[ENTRIES_MAX];
+    final int[] headers = new int[ENTRIES_MAX];
     final int[] keys = new int[ENTRIES_MAX];
     final int[] values = new int[ENTRIES_MAX];
     final int[] ends = new int[ENTRIES_MAX];
@@ -37,11 +37,11 @@ final class PlainBlock {
     }
 
     /** Records where the parts of the next entry are, so that the block need not be decoded. */
-    void note(long sequence, int head, int headBytes, int keyBytes, int end) {
+    void note(long sequence, int header, int headerBytes, int keyBytes, int end) {
         sequences[entries] = sequence;
-        heads[entries] = head;
-        keys[entries] = head + headBytes;
-        values[entries] = head + headBytes + keyBytes;
+        headers[entries] = header;
+        keys[entries] = header + headerBytes;
+        values[entries] = header + headerBytes + keyBytes;
         ends[entries++] = end;
     }
 

@@ -106,13 +106,13 @@ public final class TableWriter implements AutoCloseable {
             throw new IllegalStateException(
                     "a range deletion cannot be added as a point operation");
         }
-        int headBytes = operation.headBytes(operation.kind());
-        long from = operation.keyOffset() - headBytes;
+        int headerBytes = operation.headerBytes(operation.kind());
+        long from = operation.keyOffset() - headerBytes;
         start(
                 operation.kind(),
                 operation,
                 sequence,
-                headBytes,
+                headerBytes,
                 operation.end() - operation.valueOffset());
         if (operation.isSeparated()) {
             tally.addReference(
@@ -124,7 +124,7 @@ public final class TableWriter implements AutoCloseable {
 
     /** Adds a tombstone for the key of an operation. */
     public void addTombstone(Operation operation, long sequence) throws IOException {
-        addHead(OperationKind.DELETE, operation, sequence, 0);
+        addHeaderAndKey(OperationKind.DELETE, operation, sequence, 0);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class TableWriter implements AutoCloseable {
             Operation operation, long sequence, long segment, long offset, int checksum)
             throws IOException {
         byte kind = OperationKind.separated(operation.kind());
-        addHead(kind, operation, sequence, ValuePointer.BYTES);
+        addHeaderAndKey(kind, operation, sequence, ValuePointer.BYTES);
         block.appendPointer(segment, offset, checksum);
         tally.addReference(segment, operation.inlineBytes());
     }
@@ -152,30 +152,31 @@ public final class TableWriter implements AutoCloseable {
     public void addInline(Operation operation, long sequence, MemorySegment values, long offset)
             throws IOException {
         byte kind = OperationKind.whole(operation.kind());
-        addHead(kind, operation, sequence, operation.valueBytes());
+        addHeaderAndKey(kind, operation, sequence, operation.valueBytes());
         block.append(values, offset, operation.valueBytes());
     }
 
     /** Adds the first part of an entry, up to the end of its key. */
-    private void addHead(byte kind, Operation operation, long sequence, long bytesAfterKey)
+    private void addHeaderAndKey(byte kind, Operation operation, long sequence, long bytesAfterKey)
             throws IOException {
-        start(kind, operation, sequence, operation.headBytes(kind), bytesAfterKey);
-        block.appendHead(operation, kind);
+        start(kind, operation, sequence, operation.headerBytes(kind), bytesAfterKey);
+        block.appendHeaderAndKey(operation, kind);
     }
 
     /** Checks the order, and registers the next entry with its block, the index and the locator. */
     private void start(
-            byte kind, Operation operation, long sequence, int headBytes, long bytesAfterKey)
+            byte kind, Operation operation, long sequence, int headerBytes, long bytesAfterKey)
             throws IOException {
         int order = lastKey.offer(operation);
         if (order < 0 || (order == 0 && sequence >= lastSequence) || sequence < 0) {
             throw outOfOrder(sequence);
         }
-        long entryBytes = Varint.bytes(sequence) + headBytes + operation.keyBytes() + bytesAfterKey;
+        long entryBytes =
+                Varint.bytes(sequence) + headerBytes + operation.keyBytes() + bytesAfterKey;
         if (block.needsNewBlock(entryBytes)) {
             startBlock(operation, entryBytes);
         }
-        int offset = block.startEntry(sequence, headBytes, operation.keyBytes(), entryBytes);
+        int offset = block.startEntry(sequence, headerBytes, operation.keyBytes(), entryBytes);
         if (order != 0) {
             lastKey.advance();
             locator.add(

@@ -20,7 +20,7 @@ final class CallbackDispatcher<T> {
     private final Scheduler scheduler;
     private final String name;
     private final Consumer<? super T> receiver;
-    private final Runnable round = this::deliver; // preallocated: memory may run out later
+    private final Runnable delivery = this::deliver; // preallocated: memory may run out later
 
     // Guarded by this.
     private final Queue<T> waiting = Queues.failureAtomic();
@@ -87,7 +87,7 @@ final class CallbackDispatcher<T> {
         }
         isUnderWay = true;
         try {
-            latest = scheduler.detach(name, round);
+            latest = scheduler.detach(name, delivery);
         } catch (Throwable t) {
             isUnderWay = false;
         }

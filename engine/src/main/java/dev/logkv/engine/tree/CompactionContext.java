@@ -2,7 +2,7 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.compaction.Outcome;
-import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.measure.Measures;
@@ -55,9 +55,9 @@ public record CompactionContext(
         return !health.isReadOnly() && !health.isClosed();
     }
 
-    /** Returns a progress that cancels a flush or compaction once the store is closing. */
-    Progress progress() {
-        return new Progress(health::isClosed);
+    /** Returns a control that cancels a flush or compaction once the store is closing. */
+    WorkControl control() {
+        return new WorkControl(health::isClosed);
     }
 
     /**

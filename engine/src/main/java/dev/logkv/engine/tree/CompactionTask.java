@@ -12,9 +12,9 @@ import dev.logkv.engine.compaction.Picker;
 import dev.logkv.engine.compaction.PickerInput;
 import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.compaction.Pressure;
-import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.measure.Recorded;
@@ -173,15 +173,15 @@ public final class CompactionTask implements Task {
         long sequence = context.state().visibleSequence();
         rate.update(sequence, appendedBytes.getAsLong(), context.scheduler().millis());
         idle = rate.isIdle();
-        return step(pressure(), new Progress(isStopped));
+        return step(pressure(), new WorkControl(isStopped));
     }
 
     /** Measures the store and takes one step; returns the milliseconds until the next. */
-    private long step(Pressure pressure, Progress progress) throws IOException {
+    private long step(Pressure pressure, WorkControl control) throws IOException {
         boolean isUrgent = pressure.wantsSpace() || flushAtClose != null;
         long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
-        Garbage garbage = context.garbage().measure(nowMillis, isUrgent, progress);
-        StepContext step = stepContext(nowMillis, progress);
+        Garbage garbage = context.garbage().measure(nowMillis, isUrgent, control);
+        StepContext step = stepContext(nowMillis, control);
         if (containment.announce()) {
             var _ = active.trySeal(false);
         }
@@ -190,7 +190,7 @@ public final class CompactionTask implements Task {
             // Nothing wakes this task when a lost range is deleted.
             return containment.hasCorruptFiles() ? Math.min(next, Pressure.TICK_MILLIS) : next;
         } catch (IOException e) {
-            long neededBytes = Math.max(step.tools().shape().stepBytes(), progress.writtenBytes());
+            long neededBytes = Math.max(step.tools().shape().stepBytes(), control.writtenBytes());
             if (context.isSpaceLow(e, neededBytes)) {
                 return awaitSpace();
             }
@@ -208,7 +208,7 @@ public final class CompactionTask implements Task {
                 context.headroom().lowBytes());
     }
 
-    private StepContext stepContext(long nowMillis, Progress progress) throws IOException {
+    private StepContext stepContext(long nowMillis, WorkControl control) throws IOException {
         Version version = context.tables().version();
         return new StepContext(
                 context.diskBudget().tools(),
@@ -218,7 +218,7 @@ public final class CompactionTask implements Task {
                 nowMillis,
                 context.freeBytes(),
                 containment.update(version).segments(),
-                progress);
+                control);
     }
 
     private boolean mayRoll(Pressure pressure) {
@@ -349,12 +349,14 @@ public final class CompactionTask implements Task {
         return false;
     }
 
-    /** Ends a cancelled request, and the round that would otherwise do most of its work. */
+    /**
+     * Ends a cancelled request, and the compaction into the bottom that would do most of its work.
+     */
     private long cancel(ManualRun run, StepContext step) throws IOException {
         manual = null;
         requests.finish(run.request, null);
         if (run.isFull() && prepareEdit(step)) {
-            var _ = install(Compactor.abandonBottomRound(step.version()));
+            var _ = install(Compactor.abandonBottomCompaction(step.version()));
         }
         return AT_ONCE;
     }
@@ -372,7 +374,7 @@ public final class CompactionTask implements Task {
         Outcome outcome = tools.compactor().execute(plan, step);
         if (outcome != null) {
             var _ = install(outcome.equals(Outcome.NONE) ? null : outcome);
-            if (plan instanceof Plan.OfRound round && round.target().level() == Version.BOTTOM) {
+            if (plan instanceof Plan.OfCompaction done && done.target().level() == Version.BOTTOM) {
                 compactedScans = scans();
             }
             if (manual != null) {
@@ -453,7 +455,7 @@ public final class CompactionTask implements Task {
                     !context.health().isReadOnly()
                             && budget.hasSpaceToShrink()
                             && !containment.isNeeded(context.tables().version())
-                            && step(pressure, Progress.free()) == AT_ONCE;
+                            && step(pressure, WorkControl.neverCancelled()) == AT_ONCE;
         }
     }
 

@@ -4,8 +4,8 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Flusher;
 import dev.logkv.engine.compaction.Outcome;
-import dev.logkv.engine.compaction.Progress;
 import dev.logkv.engine.compaction.Retention;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordVerifier;
@@ -100,7 +100,7 @@ public final class FlushTask implements Task {
         View view = context.state().view();
         while (view.hasSealed()) {
             context.tables().settle();
-            flushOldest(view, Progress.free());
+            flushOldest(view, WorkControl.neverCancelled());
             view = context.state().view();
         }
     }
@@ -113,13 +113,13 @@ public final class FlushTask implements Task {
             if (!context.diskBudget().hasSpaceToFlush(view.oldestSegment())) {
                 return awaitSpace();
             }
-            Progress progress = context.progress();
+            WorkControl control = context.control();
             try {
                 context.tables().settle();
-                flushOldest(view, progress);
+                flushOldest(view, control);
             } catch (IOException e) {
                 long logBytes = view.oldestSegment().usedBytes();
-                if (context.isSpaceLow(e, Math.max(logBytes, progress.writtenBytes()))) {
+                if (context.isSpaceLow(e, Math.max(logBytes, control.writtenBytes()))) {
                     return awaitSpace();
                 }
                 throw e;
@@ -139,9 +139,9 @@ public final class FlushTask implements Task {
         return CompactionContext.SPACE_RETRY_MILLIS;
     }
 
-    private void flushOldest(View view, Progress progress) throws IOException {
+    private void flushOldest(View view, WorkControl control) throws IOException {
         try {
-            writeOldest(view, progress);
+            writeOldest(view, control);
         } catch (RuntimeException | InternalError failure) {
             if (MappedReads.isFault(failure)) {
                 throw new IOException(
@@ -151,7 +151,7 @@ public final class FlushTask implements Task {
         }
     }
 
-    private void writeOldest(View view, Progress progress) throws IOException {
+    private void writeOldest(View view, WorkControl control) throws IOException {
         Recorded event = context.measures().flush();
         Memtable memtable = view.oldestMemtable();
         Segment segment = view.oldestSegment();
@@ -185,7 +185,7 @@ public final class FlushTask implements Task {
                         retention,
                         LogAnchor.at(next),
                         context.clock().millis(),
-                        progress);
+                        control);
         if (outcome != null) {
             if (finished.isHeldNow()) {
                 writePath.fsyncSealed(

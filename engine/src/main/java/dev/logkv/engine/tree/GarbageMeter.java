@@ -2,7 +2,7 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.engine.compaction.Garbage;
 import dev.logkv.engine.compaction.GarbageSurvey;
-import dev.logkv.engine.compaction.Progress;
+import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.Snapshots;
@@ -50,12 +50,12 @@ public final class GarbageMeter {
      * @param nowMillis see {@link Snapshots#expiryMillis}
      * @param isUrgent whether even recent results must account for the latest writes
      */
-    public synchronized Garbage measure(long nowMillis, boolean isUrgent, Progress progress) {
+    public synchronized Garbage measure(long nowMillis, boolean isUrgent, WorkControl control) {
         View view = state.pin();
         try {
             GarbageSurvey.Subject subject =
                     subject(view, MEMTABLES_MAX, snapshots.sequences(), nowMillis);
-            Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, progress);
+            Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, control);
             reclaimableBytes = garbage.reclaimableBytes(view.version());
             hasMeasured = true;
             return garbage;
@@ -65,7 +65,7 @@ public final class GarbageMeter {
     }
 
     /** Implements {@link dev.logkv.LogKV#liveBytes}. Engine threads only. */
-    public long measureLive(long nowMillis, Progress progress) {
+    public long measureLive(long nowMillis, WorkControl control) {
         synchronized (liveSurvey) {
             View view = state.pin();
             try {
@@ -78,8 +78,8 @@ public final class GarbageMeter {
                 var subject = subject(view, LIVE_MEMTABLES_MAX, newest, nowMillis);
                 Garbage garbage;
                 do { // a large store takes several calls, each of which measures some tables
-                    garbage = liveSurvey.measure(subject, scheduler.millis(), true, progress);
-                } while (!garbage.isCurrent() && !progress.isStopped());
+                    garbage = liveSurvey.measure(subject, scheduler.millis(), true, control);
+                } while (!garbage.isCurrent() && !control.isStopped());
                 return Math.max(0, stored - garbage.reclaimableBytes(version));
             } finally {
                 state.unpin(view);

@@ -21,7 +21,7 @@ final class DecimalCodec implements KeyCodec<BigDecimal> {
     private static final byte END = '.';
 
     /** The sign and the exponent. */
-    private static final int HEAD_BYTES = 1 + Integer.BYTES;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     /** An integer with more trailing zeros keeps its exponent, so that decoding stays cheap. */
     private static final int PLAIN_ZEROS_MAX = 64;
@@ -45,7 +45,7 @@ final class DecimalCodec implements KeyCodec<BigDecimal> {
             length--;
         }
         byte[] bytes =
-                ByteBuffer.allocate(HEAD_BYTES + length + 1)
+                ByteBuffer.allocate(HEADER_BYTES + length + 1)
                         .put((byte) (ZERO + value.signum()))
                         .putInt((int) exponent ^ Integer.MIN_VALUE)
                         .put(digits.getBytes(US_ASCII), 0, length)
@@ -57,7 +57,7 @@ final class DecimalCodec implements KeyCodec<BigDecimal> {
     @Override
     public BigDecimal decode(byte[] bytes) {
         try {
-            BigDecimal value = bytes.length <= HEAD_BYTES + 1 ? BigDecimal.ZERO : read(bytes);
+            BigDecimal value = bytes.length <= HEADER_BYTES + 1 ? BigDecimal.ZERO : read(bytes);
             if (Arrays.equals(encode(value), bytes)) {
                 return value;
             }
@@ -70,9 +70,9 @@ final class DecimalCodec implements KeyCodec<BigDecimal> {
     private static BigDecimal read(byte[] stored) {
         boolean isNegative = (stored[0] & 0xff) < ZERO;
         byte[] bytes = isNegative ? invert(stored.clone()) : stored;
-        int length = bytes.length - HEAD_BYTES - 1;
+        int length = bytes.length - HEADER_BYTES - 1;
         int exponent = ByteBuffer.wrap(bytes).getInt(1) ^ Integer.MIN_VALUE;
-        var digits = new BigInteger(new String(bytes, HEAD_BYTES, length, US_ASCII));
+        var digits = new BigInteger(new String(bytes, HEADER_BYTES, length, US_ASCII));
         int scale = Math.subtractExact(length, exponent);
         var value = new BigDecimal(isNegative ? digits.negate() : digits, scale);
         return scale < 0 && scale >= -PLAIN_ZEROS_MAX ? value.setScale(0) : value;

@@ -149,7 +149,7 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Adopts a newer state that another process has written. For read-only manifests.
+     * Switches to a newer state that another process has written. For read-only manifests.
      *
      * @throws LogKVException.Corruption if it belongs to another store
      */

@@ -164,11 +164,12 @@ class MergingCursorTest {
     }
 
     private static Entry entry(Arena arena, int bucket, byte[] key, long sequence) {
-        byte[] head = new byte[Operation.HEAD_BYTES_MAX + key.length];
+        byte[] encoded = new byte[Operation.HEADER_BYTES_MAX + key.length];
         int length =
-                Operation.writeHead(head, 0, OperationKind.DELETE, bucket, key, 0, Operation.NEVER);
+                Operation.writeHeaderAndKey(
+                        encoded, 0, OperationKind.DELETE, bucket, key, 0, Operation.NEVER);
         MemorySegment bytes = arena.allocate(length);
-        MemorySegment.copy(MemorySegment.ofArray(head), 0, bytes, 0, length);
+        MemorySegment.copy(MemorySegment.ofArray(encoded), 0, bytes, 0, length);
         return new Entry(bucket, key, sequence, bytes);
     }
 

@@ -21,7 +21,7 @@ class OperationTest {
             byte[] key = {1, 2, 3};
             int valueBytes = OperationKind.hasValue(kind) ? 5 : 0;
             byte[] bytes = new byte[100];
-            int keyEnd = Operation.writeHead(bytes, 4, kind, 300, key, valueBytes, 1_234L);
+            int keyEnd = Operation.writeHeaderAndKey(bytes, 4, kind, 300, key, valueBytes, 1_234L);
             Operation operation = new Operation().at(MemorySegment.ofArray(bytes), 4);
             assertThat(operation.kind()).isEqualTo(kind);
             assertThat(operation.bucket()).isEqualTo(300);
@@ -55,8 +55,8 @@ class OperationTest {
     private static void assertRead(int bucket, int keyBytes, int valueBytes, byte kind) {
         byte[] key = new byte[keyBytes];
         Arrays.fill(key, (byte) 0xff);
-        byte[] bytes = new byte[Operation.HEAD_BYTES_MAX + keyBytes];
-        int keyEnd = Operation.writeHead(bytes, 0, kind, bucket, key, valueBytes, 77);
+        byte[] bytes = new byte[Operation.HEADER_BYTES_MAX + keyBytes];
+        int keyEnd = Operation.writeHeaderAndKey(bytes, 0, kind, bucket, key, valueBytes, 77);
         MemorySegment whole = MemorySegment.ofArray(Arrays.copyOf(bytes, keyEnd + valueBytes));
 
         Operation operation = new Operation().at(whole, 0);
@@ -126,7 +126,7 @@ class OperationTest {
     private static byte[] range(byte[] from, byte[] to) {
         byte[] bytes = new byte[100];
         int at =
-                Operation.writeHead(
+                Operation.writeHeaderAndKey(
                         bytes, 0, OperationKind.DELETE_RANGE, 2, from, to.length, Operation.NEVER);
         System.arraycopy(to, 0, bytes, at, to.length);
         return Arrays.copyOf(bytes, at + to.length);
@@ -134,8 +134,12 @@ class OperationTest {
 
     private static byte[] twoOperations() {
         byte[] bytes = new byte[200];
-        int at = Operation.writeHead(bytes, 0, OperationKind.PUT_EXPIRING, 2, new byte[130], 4, 7);
-        at = Operation.writeHead(bytes, at + 4, OperationKind.DELETE, 1, new byte[] {1}, 0, 0);
+        int at =
+                Operation.writeHeaderAndKey(
+                        bytes, 0, OperationKind.PUT_EXPIRING, 2, new byte[130], 4, 7);
+        at =
+                Operation.writeHeaderAndKey(
+                        bytes, at + 4, OperationKind.DELETE, 1, new byte[] {1}, 0, 0);
         return Arrays.copyOf(bytes, at);
     }
 }

@@ -17,6 +17,6 @@ final class Lookups {
             return -1;
         }
         Operation found = memtable.operation(sequence, VIEW.get());
-        return found.keyOffset() - found.headBytes(found.kind());
+        return found.keyOffset() - found.headerBytes(found.kind());
     }
 }

@@ -50,10 +50,12 @@ final class TestLog implements AutoCloseable {
     }
 
     private TestLog append(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
-        byte[] head = new byte[Operation.HEAD_BYTES_MAX + key.length];
-        int headBytes = Operation.writeHead(head, 0, kind, bucket, key, value.length, expiryMillis);
-        MemorySegment.copy(MemorySegment.ofArray(head), 0, bytes, end, headBytes);
-        end += headBytes;
+        byte[] encoded = new byte[Operation.HEADER_BYTES_MAX + key.length];
+        int encodedBytes =
+                Operation.writeHeaderAndKey(
+                        encoded, 0, kind, bucket, key, value.length, expiryMillis);
+        MemorySegment.copy(MemorySegment.ofArray(encoded), 0, bytes, end, encodedBytes);
+        end += encodedBytes;
         MemorySegment.copy(MemorySegment.ofArray(value), 0, bytes, end, value.length);
         end += value.length;
         return this;

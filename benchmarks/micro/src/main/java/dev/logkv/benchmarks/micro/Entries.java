@@ -25,13 +25,13 @@ public final class Entries implements AutoCloseable {
         this.bytes = arena.allocate((long) count * ENTRY_BYTES_MAX + 64, 64);
         this.offsets = new long[count];
         this.ends = new long[count];
-        byte[] head = new byte[Operation.HEAD_BYTES_MAX + 16];
+        byte[] head = new byte[Operation.HEADER_BYTES_MAX + 16];
         byte[] value = new byte[VALUE_BYTES];
         long at = 64;
         for (int i = 0; i < count; i++) {
             byte[] key = scattered ? key(i) : ordered(i);
             int headBytes =
-                    Operation.writeHead(
+                    Operation.writeHeaderAndKey(
                             head, 0, OperationKind.PUT, 0, key, VALUE_BYTES, Operation.NEVER);
             at += RECORD_HEAD_BYTES;
             offsets[i] = at;

@@ -120,7 +120,7 @@ public final class FinishedSegments {
     }
 
     /**
-     * Adopts the flushed segments that an earlier process left, and deletes those that are not
+     * Registers the flushed segments that an earlier process left, and deletes those that are not
      * held.
      *
      * @param numbers their segment numbers

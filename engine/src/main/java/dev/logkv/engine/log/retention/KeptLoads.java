@@ -27,7 +27,7 @@ final class KeptLoads {
         this.files = files;
     }
 
-    /** Adopts the loads found at open, and deletes those whose segment is not kept. */
+    /** Registers the loads found at open, and deletes those whose segment is not kept. */
     void takeOver(LongPredicate isKept) throws IOException {
         for (long segment : files.segments()) {
             if (isKept.test(segment)) {

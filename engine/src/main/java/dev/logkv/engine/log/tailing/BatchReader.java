@@ -90,8 +90,8 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Detects that the current segment's file was deleted or replaced. Call it before each round of
-     * {@link #next}; the current batch can no longer be read afterwards.
+     * Detects that the current segment's file was deleted or replaced. Call it before each sequence
+     * of calls to {@link #next}; the current batch can no longer be read afterwards.
      *
      * @return whether that happened. The caller then checks the manifest, because a restored store
      *     can have the same log so far

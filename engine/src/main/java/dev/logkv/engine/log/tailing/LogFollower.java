@@ -237,9 +237,9 @@ public final class LogFollower implements AutoCloseable {
 
     /** A file that is overwritten in place, as by {@code cp}, keeps its identity. */
     private boolean hasLastRecord(Followed last) throws IOException {
-        MemorySegment head = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);
-        last.tailer().file().read(lastRecord, head);
-        return head.get(Layouts.U32, RecordFormat.CHECKSUM) == last.scanner().lastChecksum();
+        MemorySegment header = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);
+        last.tailer().file().read(lastRecord, header);
+        return header.get(Layouts.U32, RecordFormat.CHECKSUM) == last.scanner().lastChecksum();
     }
 
     /**

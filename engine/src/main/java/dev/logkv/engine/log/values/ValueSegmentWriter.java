@@ -46,7 +46,7 @@ public final class ValueSegmentWriter implements AutoCloseable {
     private int records;
 
     /** A record up to the end of its key. Its time delta is always 0. */
-    private byte[] head = {};
+    private byte[] preamble = {};
 
     private boolean finished;
 
@@ -105,26 +105,29 @@ public final class ValueSegmentWriter implements AutoCloseable {
     public long add(Operation operation, MemorySegment values, long valueOffset)
             throws IOException {
         byte kind = OperationKind.whole(operation.kind());
-        int headBytes =
-                RecordFormat.HEADER_BYTES + operation.headBytes(kind) + operation.keyBytes();
-        long recordBytes = (long) headBytes + operation.valueBytes();
+        int preambleBytes =
+                RecordFormat.HEADER_BYTES + operation.headerBytes(kind) + operation.keyBytes();
+        long recordBytes = (long) preambleBytes + operation.valueBytes();
         long offset = output.position();
-        if (headBytes > head.length) {
-            head = new byte[2 * headBytes];
+        if (preambleBytes > preamble.length) {
+            preamble = new byte[2 * preambleBytes];
         }
-        Layouts.U32_IN_ARRAY.set(head, RecordFormat.LENGTH, (int) recordBytes);
-        Layouts.U32_IN_ARRAY.set(head, RecordFormat.SEQUENCE_DELTA, records);
-        Layouts.U32_IN_ARRAY.set(head, RecordFormat.DURABLE_DISTANCE, RecordFormat.DURABLE_UNKNOWN);
-        operation.writeHead(head, RecordFormat.HEADER_BYTES, kind);
+        Layouts.U32_IN_ARRAY.set(preamble, RecordFormat.LENGTH, (int) recordBytes);
+        Layouts.U32_IN_ARRAY.set(preamble, RecordFormat.SEQUENCE_DELTA, records);
+        Layouts.U32_IN_ARRAY.set(
+                preamble, RecordFormat.DURABLE_DISTANCE, RecordFormat.DURABLE_UNKNOWN);
+        operation.writeHeaderAndKey(preamble, RecordFormat.HEADER_BYTES, kind);
         crc.reset();
-        crc.update(head, RecordFormat.LENGTH, headBytes - RecordFormat.LENGTH);
+        crc.update(preamble, RecordFormat.LENGTH, preambleBytes - RecordFormat.LENGTH);
         checksum(values, valueOffset, operation.valueBytes());
         Layouts.U32_IN_ARRAY.set(
-                head, RecordFormat.CHECKSUM, RecordEncoder.checksum(crc.getValue(), seed, offset));
-        output.append(head, 0, headBytes);
+                preamble,
+                RecordFormat.CHECKSUM,
+                RecordEncoder.checksum(crc.getValue(), seed, offset));
+        output.append(preamble, 0, preambleBytes);
         output.append(values, valueOffset, operation.valueBytes());
         records++;
-        return offset + headBytes;
+        return offset + preambleBytes;
     }
 
     /** Checksums a copy, because CRC32C over the mapping of a truncated file crashes the JVM. */

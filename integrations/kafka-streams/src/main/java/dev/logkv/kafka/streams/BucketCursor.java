@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * A cursor over a range of a bucket that decodes {@link LongKeys} and returns all keys in order.
  * Not thread-safe.
  *
- * <p>Long keys with the same head are adjacent in the bucket, but ordered by their digests. When
+ * <p>Long keys with the same prefix are adjacent in the bucket, but ordered by their digests. When
  * the cursor reaches such a group, it sorts the members that are in the range on the heap, without
- * their heads. The entries of one key in a window, session or versioned store need no sorting, so
- * the cursor seeks to them directly.
+ * their prefixes. The entries of one key in a window, session or versioned store need no sorting,
+ * so the cursor seeks to them directly.
  */
 final class BucketCursor implements AutoCloseable {
 
@@ -37,7 +37,7 @@ final class BucketCursor implements AutoCloseable {
 
     private byte @Nullable [] ahead;
 
-    /** The remaining rows of the current group. They share the head of {@link #key}. */
+    /** The remaining rows of the current group. They share the prefix of {@link #key}. */
     private Iterator<byte[]> group = Collections.emptyIterator();
 
     private byte @Nullable [] key;
@@ -99,8 +99,8 @@ final class BucketCursor implements AutoCloseable {
             }
             if (LongKeys.isLong(found)) {
                 group = readGroup(found);
-            } else if (found.length < LongKeys.HEAD_BYTES || range.contains(found)) {
-                return found; // skips a bare head that precedes a long lower bound
+            } else if (found.length < LongKeys.PREFIX_BYTES || range.contains(found)) {
+                return found; // skips a bare prefix that precedes a long lower bound
             }
         }
         byte[] member = group.next();
@@ -117,7 +117,7 @@ final class BucketCursor implements AutoCloseable {
     private Iterator<byte[]> readGroup(byte[] first) {
         List<byte[]> rows = new ArrayList<>();
         byte[] member = first;
-        while (member != null && LongKeys.haveSameHead(first, member)) {
+        while (member != null && LongKeys.haveSamePrefix(first, member)) {
             byte[] value = cursor.value();
             if (range.contains(LongKeys.keyOf(first, value))) {
                 rows.add(value);

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Stores keys of any length in a bucket, whose own keys are limited to {@link LogKV#KEY_BYTES_MAX}.
  *
  * <pre>
- * long key := head, {@value #HEAD_BYTES} bytes | tail
- * key in the bucket := head | digest | last {@value #SUFFIX_BYTES} bytes of the long key
+ * long key := prefix, {@value #PREFIX_BYTES} bytes | tail
+ * key in the bucket := prefix | digest | last {@value #SUFFIX_BYTES} bytes of the long key
  * digest := SHA-256 of the length of the tail, 4 bytes, and the tail up to those last bytes
  * value in the bucket := length of the tail, 4 bytes | tail | value
  * </pre>
  *
  * <p>Shorter keys are stored as they are. The bucket therefore has all keys in order, except among
- * long keys with the same head; {@link BucketCursor} sorts those. Long keys that differ only in
+ * long keys with the same prefix; {@link BucketCursor} sorts those. Long keys that differ only in
  * their last bytes are in order, so the windows, sessions or versions of one key can be sought.
  */
 final class LongKeys {
@@ -32,13 +32,13 @@ final class LongKeys {
     private static final int SUFFIX_BYTES = 16;
 
     /** The longest key that is stored as it is. On disk: never change. */
-    static final int HEAD_BYTES = 65_535 - DIGEST_BYTES - SUFFIX_BYTES;
+    static final int PREFIX_BYTES = 65_535 - DIGEST_BYTES - SUFFIX_BYTES;
 
     private LongKeys() {}
 
     /** Whether a key is long. The result is the same for its encoded form in the bucket. */
     static boolean isLong(byte[] key) {
-        return key.length > HEAD_BYTES;
+        return key.length > PREFIX_BYTES;
     }
 
     static byte @Nullable [] get(Bucket bucket, byte[] key) {
@@ -70,11 +70,11 @@ final class LongKeys {
         }
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            int tailBytes = key.length - HEAD_BYTES;
+            int tailBytes = key.length - PREFIX_BYTES;
             digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(tailBytes).array());
-            digest.update(key, HEAD_BYTES, Math.max(0, tailBytes - SUFFIX_BYTES));
-            return ByteBuffer.allocate(HEAD_BYTES + DIGEST_BYTES + SUFFIX_BYTES)
-                    .put(key, 0, HEAD_BYTES)
+            digest.update(key, PREFIX_BYTES, Math.max(0, tailBytes - SUFFIX_BYTES));
+            return ByteBuffer.allocate(PREFIX_BYTES + DIGEST_BYTES + SUFFIX_BYTES)
+                    .put(key, 0, PREFIX_BYTES)
                     .put(digest.digest())
                     .put(key, key.length - SUFFIX_BYTES, SUFFIX_BYTES)
                     .array();
@@ -87,19 +87,21 @@ final class LongKeys {
         if (!isLong(key)) {
             return value;
         }
-        int tailBytes = key.length - HEAD_BYTES;
+        int tailBytes = key.length - PREFIX_BYTES;
         return ByteBuffer.allocate(Integer.BYTES + tailBytes + value.length)
                 .putInt(tailBytes)
-                .put(key, HEAD_BYTES, tailBytes)
+                .put(key, PREFIX_BYTES, tailBytes)
                 .put(value)
                 .array();
     }
 
-    /** Reconstructs a long key from the head in the bucket key and the tail in the stored value. */
+    /**
+     * Reconstructs a long key from the prefix in the bucket key and the tail in the stored value.
+     */
     static byte[] keyOf(byte[] inBucket, byte[] row) {
         int tailBytes = tailEnd(row) - Integer.BYTES;
-        byte[] key = Arrays.copyOf(inBucket, HEAD_BYTES + tailBytes);
-        System.arraycopy(row, Integer.BYTES, key, HEAD_BYTES, tailBytes);
+        byte[] key = Arrays.copyOf(inBucket, PREFIX_BYTES + tailBytes);
+        System.arraycopy(row, Integer.BYTES, key, PREFIX_BYTES, tailBytes);
         return key;
     }
 
@@ -108,7 +110,7 @@ final class LongKeys {
         return Arrays.copyOfRange(row, tailEnd(row), row.length);
     }
 
-    /** Orders the rows of long keys with the same head by their keys. */
+    /** Orders the rows of long keys with the same prefix by their keys. */
     static int compareTails(byte[] left, byte[] right) {
         return Arrays.compareUnsigned(
                 left, Integer.BYTES, tailEnd(left), right, Integer.BYTES, tailEnd(right));
@@ -118,10 +120,10 @@ final class LongKeys {
         return Integer.BYTES + ByteBuffer.wrap(row).getInt();
     }
 
-    static boolean haveSameHead(byte[] left, byte[] right) {
+    static boolean haveSamePrefix(byte[] left, byte[] right) {
         return isLong(left)
                 && isLong(right)
-                && Arrays.equals(left, 0, HEAD_BYTES, right, 0, HEAD_BYTES);
+                && Arrays.equals(left, 0, PREFIX_BYTES, right, 0, PREFIX_BYTES);
     }
 
     /**
@@ -135,7 +137,7 @@ final class LongKeys {
 
     /**
      * Returns a range of the bucket that covers a range of keys. A long bound is widened to all
-     * keys with its head.
+     * keys with its prefix.
      */
     static Range covering(Range range) {
         byte[] from = range.from();
@@ -145,9 +147,9 @@ final class LongKeys {
         }
         Range wide =
                 Range.of(
-                        from != null && isLong(from) ? Arrays.copyOf(from, HEAD_BYTES) : from,
+                        from != null && isLong(from) ? Arrays.copyOf(from, PREFIX_BYTES) : from,
                         to != null && isLong(to)
-                                ? Range.prefix(Arrays.copyOf(to, HEAD_BYTES)).to()
+                                ? Range.prefix(Arrays.copyOf(to, PREFIX_BYTES)).to()
                                 : to);
         return range.isReversed() ? wide.reversed() : wide;
     }

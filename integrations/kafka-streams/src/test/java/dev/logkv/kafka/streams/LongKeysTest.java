@@ -33,13 +33,13 @@ class LongKeysTest {
 
     @TempDir private Path instance;
 
-    /** Keys that differ only near the end of the head, or at their own end. */
+    /** Keys that differ only near the end of the prefix, or at their own end. */
     private static Bytes randomKey(Random random) {
         int[] lengths = {
             2,
-            LongKeys.HEAD_BYTES - 1,
-            LongKeys.HEAD_BYTES,
-            LongKeys.HEAD_BYTES + 1,
+            LongKeys.PREFIX_BYTES - 1,
+            LongKeys.PREFIX_BYTES,
+            LongKeys.PREFIX_BYTES + 1,
             65_535,
             65_536,
             70_000
@@ -48,7 +48,7 @@ class LongKeysTest {
         Arrays.fill(key, random.nextBoolean() ? (byte) 0xff : 0);
         key[key.length - 1] += (byte) random.nextInt(-1, 2);
         if (random.nextInt(4) == 0) {
-            key[Math.min(key.length, LongKeys.HEAD_BYTES) - 1] = 7;
+            key[Math.min(key.length, LongKeys.PREFIX_BYTES) - 1] = 7;
         }
         return Bytes.wrap(key);
     }

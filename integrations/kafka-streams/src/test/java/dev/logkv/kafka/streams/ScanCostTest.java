@@ -116,12 +116,12 @@ class ScanCostTest {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    /** With the shorter keys, the head of the stored key ends before, in or after the time. */
+    /** With the shorter keys, the prefix of the stored key ends before, in or after the time. */
     @ParameterizedTest
     @ValueSource(ints = {-24, -20, -18, -15, -8, 5_000})
     @Tag("long")
-    void read_ofOneLongKey_seeksItsTime(int beyondHead) {
-        Bytes key = key("k".repeat(LongKeys.HEAD_BYTES + beyondHead));
+    void read_ofOneLongKey_seeksItsTime(int beyondPrefix) {
+        Bytes key = key("k".repeat(LongKeys.PREFIX_BYTES + beyondPrefix));
         WindowStore<Bytes, byte[]> windows = windows();
         SessionStore<Bytes, byte[]> sessions = sessions();
         LogKVVersionedStore versions = versions();

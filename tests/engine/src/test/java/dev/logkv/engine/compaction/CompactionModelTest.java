@@ -181,7 +181,8 @@ final class CompactionModelTest {
         /** Cancels a compaction step and checks that it leaves no files behind. */
         private void cancel(PickerInput input) throws IOException {
             Plan plan = tree.picker.pick(tree.version, input);
-            Outcome outcome = tree.execute(plan, snapshots(), nowMillis, new Progress(() -> true));
+            Outcome outcome =
+                    tree.execute(plan, snapshots(), nowMillis, new WorkControl(() -> true));
             if (outcome != null) {
                 outcome.tables()
                         .forEach(table -> delete(table)); // too small to check for cancellation

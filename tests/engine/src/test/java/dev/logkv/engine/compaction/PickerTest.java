@@ -59,8 +59,8 @@ final class PickerTest {
     }
 
     @Test
-    void pick_levelFillsDuringARoundIntoTheBottom_doesNotWaitForIt() throws IOException {
-        beginRoundIntoTheBottom();
+    void pick_levelFillsDuringACompactionIntoTheBottom_doesNotWaitForIt() throws IOException {
+        beginCompactionIntoTheBottom();
         flush(0, 10);
         assertThat(targetLevel()).isEqualTo(Version.BOTTOM);
         flush(0, 10);
@@ -119,7 +119,7 @@ final class PickerTest {
     }
 
     @Test
-    void garbageDebt_overwritesPileUp_beginsAfterARoundIsDue() throws IOException {
+    void garbageDebt_overwritesPileUp_beginsAfterACompactionIsDue() throws IOException {
         tree.close();
         tree = new TreeFixture(100, 2);
         bottomOf(300);
@@ -187,7 +187,7 @@ final class PickerTest {
     }
 
     /** Compacts part of level 0 into the bottom level. */
-    private void beginRoundIntoTheBottom() throws IOException {
+    private void beginCompactionIntoTheBottom() throws IOException {
         bottomOf(200);
         flush(0, 200);
         flush(0, 200);

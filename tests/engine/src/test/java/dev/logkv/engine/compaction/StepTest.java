@@ -81,7 +81,7 @@ final class StepTest {
      * compaction below it, which reclaims space when it completes.
      */
     @Test
-    void pick_tooLittleSpaceForAFullLevel_goesOnWithTheRoundUnderWay() throws IOException {
+    void pick_tooLittleSpaceForAFullLevel_continuesTheCompactionUnderWay() throws IOException {
         try (TreeFixture levels = new TreeFixture(RUNS_PER_LEVEL, 2)) {
             for (int round = 0; round < 2; round++) {
                 flush(levels, puts("k", 60, 1_000).toArray(Written[]::new));
@@ -179,7 +179,8 @@ final class StepTest {
                     put("x", 100));
             long[] snapshots = {sequence};
             Plan plan = tree.picker.pick(tree.version, input(backlog, snapshots));
-            Outcome outcome = requireNonNull(tree.execute(plan, snapshots, 0, Progress.free()));
+            Outcome outcome =
+                    requireNonNull(tree.execute(plan, snapshots, 0, WorkControl.neverCancelled()));
             backlog = backlog.after(plan, tree.version, outcome);
             tree.install(outcome);
         }

@@ -119,7 +119,7 @@ final class TreeFixture implements AutoCloseable {
                             retention,
                             LogAnchor.FIRST,
                             nowMillis,
-                            Progress.free());
+                            WorkControl.neverCancelled());
             requireNonNull(outcome);
             assertEquals(written.size(), retention.tally().read());
             install(outcome);
@@ -141,7 +141,7 @@ final class TreeFixture implements AutoCloseable {
                                 version, this::table, List.of(), snapshots, nowMillis),
                         0,
                         true,
-                        Progress.free());
+                        WorkControl.neverCancelled());
         Pressure pressure =
                 new Pressure(shape.tableBytes(), isQuiet ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
         return new PickerInput(nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans);
@@ -158,7 +158,7 @@ final class TreeFixture implements AutoCloseable {
                     picker.pick(
                             version,
                             input(snapshots, nowMillis, false, backlog, Long.MAX_VALUE, 0));
-            Outcome outcome = execute(plan, snapshots, nowMillis, Progress.free());
+            Outcome outcome = execute(plan, snapshots, nowMillis, WorkControl.neverCancelled());
             if (outcome == null) {
                 assertTrue(backlog.isSettled(version, nowMillis));
                 return done;
@@ -174,14 +174,14 @@ final class TreeFixture implements AutoCloseable {
     /** Picks, runs and installs the next compaction step; returns its plan. */
     Plan step(PickerInput input, long[] snapshots) throws IOException {
         Plan plan = picker.pick(version, input);
-        Outcome outcome = execute(plan, snapshots, input.nowMillis(), Progress.free());
+        Outcome outcome = execute(plan, snapshots, input.nowMillis(), WorkControl.neverCancelled());
         if (outcome != null) {
             install(outcome);
         }
         return plan;
     }
 
-    @Nullable Outcome execute(Plan plan, long[] snapshots, long nowMillis, Progress progress)
+    @Nullable Outcome execute(Plan plan, long[] snapshots, long nowMillis, WorkControl control)
             throws IOException {
         return compactor.execute(
                 plan,
@@ -193,7 +193,7 @@ final class TreeFixture implements AutoCloseable {
                         nowMillis,
                         Long.MAX_VALUE,
                         Map.of(),
-                        progress));
+                        control));
     }
 
     void install(Outcome outcome) throws IOException {

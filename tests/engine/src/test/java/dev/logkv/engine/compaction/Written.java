@@ -47,9 +47,9 @@ record Written(BucketKey place, long sequence, byte kind, byte[] value, long exp
 
     /** Encodes the operation into native memory, in the log's format. */
     Operation operation(Arena arena) {
-        byte[] head = new byte[Operation.HEAD_BYTES_MAX + place.key().length];
+        byte[] head = new byte[Operation.HEADER_BYTES_MAX + place.key().length];
         int end =
-                Operation.writeHead(
+                Operation.writeHeaderAndKey(
                         head, 0, kind, place.bucket(), place.key(), value.length, expiryMillis);
         MemorySegment bytes = arena.allocate((long) end + value.length);
         MemorySegment.copy(head, 0, bytes, ValueLayout.JAVA_BYTE, 0, end);

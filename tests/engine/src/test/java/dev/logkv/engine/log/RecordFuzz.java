@@ -78,17 +78,17 @@ public final class RecordFuzz {
             require(
                     Operation.isOn(bytes, at, operation.bucket(), key),
                     "an operation on another key");
-            byte[] head = new byte[Operation.HEAD_BYTES_MAX + key.length];
-            int headBytes =
-                    Operation.writeHead(
-                            head,
+            byte[] encoded = new byte[Operation.HEADER_BYTES_MAX + key.length];
+            int encodedBytes =
+                    Operation.writeHeaderAndKey(
+                            encoded,
                             0,
                             operation.kind(),
                             operation.bucket(),
                             key,
                             value.length,
                             operation.expiryMillis());
-            out.write(head, 0, headBytes);
+            out.write(encoded, 0, encodedBytes);
             out.writeBytes(value);
             require(!OperationText.of(operation).isEmpty(), "no words for it");
             if (operation.kind() == OperationKind.DELETE_RANGE) {
@@ -103,11 +103,11 @@ public final class RecordFuzz {
         byte[] all = new byte[0];
         for (byte kind = OperationKind.PUT; kind <= OperationKind.DELETE_RANGE; kind++) {
             byte[] value = OperationKind.hasValue(kind) ? new byte[] {2, 9} : new byte[0];
-            byte[] head = new byte[Operation.HEAD_BYTES_MAX + KEY.length];
-            int end = Operation.writeHead(head, 0, kind, 300, KEY, value.length, 1_700L);
+            byte[] encoded = new byte[Operation.HEADER_BYTES_MAX + KEY.length];
+            int end = Operation.writeHeaderAndKey(encoded, 0, kind, 300, KEY, value.length, 1_700L);
             int from = all.length;
             all = Arrays.copyOf(all, from + end + value.length);
-            System.arraycopy(head, 0, all, from, end);
+            System.arraycopy(encoded, 0, all, from, end);
             System.arraycopy(value, 0, all, from + end, value.length);
         }
         return List.of(all);

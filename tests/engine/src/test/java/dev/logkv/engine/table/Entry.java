@@ -17,7 +17,7 @@ import java.util.Arrays;
 record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expiryMillis)
         implements Comparable<Entry> {
 
-    private static final int HEAD_BYTES_MAX = 64;
+    private static final int HEADER_BYTES_MAX = 64;
 
     static Entry put(int bucket, byte[] key, long sequence, byte[] value) {
         return new Entry(
@@ -60,12 +60,12 @@ record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expir
 
     /** Encodes the operation into native memory, in the log's format. */
     Operation operation(Arena arena) {
-        byte[] head = new byte[HEAD_BYTES_MAX + place.key().length];
+        byte[] encoded = new byte[HEADER_BYTES_MAX + place.key().length];
         int end =
-                Operation.writeHead(
-                        head, 0, kind, place.bucket(), place.key(), value.length, expiryMillis);
+                Operation.writeHeaderAndKey(
+                        encoded, 0, kind, place.bucket(), place.key(), value.length, expiryMillis);
         MemorySegment bytes = arena.allocate((long) end + value.length);
-        MemorySegment.copy(head, 0, bytes, ValueLayout.JAVA_BYTE, 0, end);
+        MemorySegment.copy(encoded, 0, bytes, ValueLayout.JAVA_BYTE, 0, end);
         MemorySegment.copy(value, 0, bytes, ValueLayout.JAVA_BYTE, end, value.length);
         return new Operation().at(bytes, 0);
     }

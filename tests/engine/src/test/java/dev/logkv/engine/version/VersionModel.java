@@ -22,9 +22,9 @@ final class VersionModel {
 
     private record Row(long run, TableMeta table) {}
 
-    private record Head(int level, long into) {}
+    private record RunState(int level, long into) {}
 
-    private final TreeMap<Long, Head> heads = new TreeMap<>();
+    private final TreeMap<Long, RunState> states = new TreeMap<>();
     private final List<Row> rows = new ArrayList<>();
     private final Map<Long, Long> files = new TreeMap<>();
     private LogAnchor log;
@@ -36,7 +36,7 @@ final class VersionModel {
         nextNumber = version.nextNumber();
         branch = version.branch();
         for (Run run : version.runs()) {
-            heads.put(run.id(), new Head(run.level(), run.into()));
+            states.put(run.id(), new RunState(run.level(), run.into()));
             run.tables().forEach(table -> rows.add(new Row(run.id(), table)));
         }
         version.segments().forEach(segment -> files.put(segment.id(), segment.fileBytes()));
@@ -57,22 +57,23 @@ final class VersionModel {
     private boolean apply(VersionChange change) {
         return switch (change) {
             case VersionChange.AddRun(long id, int level) -> {
-                boolean fits = id > 0 && level >= 0 && level <= 7 && !heads.containsKey(id);
-                for (Long other : heads.keySet()) {
+                boolean fits = id > 0 && level >= 0 && level <= 7 && !states.containsKey(id);
+                for (Long other : states.keySet()) {
                     if (level(other) == level) {
                         fits &= level != 7 && other < id;
                     }
                 }
-                heads.put(id, new Head(level, 0));
+                states.put(id, new RunState(level, 0));
                 nextNumber = Math.max(nextNumber, id + 1);
                 yield fits;
             }
             case VersionChange.RemoveRun(long id) ->
-                    rows.stream().noneMatch(row -> row.run == id) && heads.remove(id) != null;
+                    rows.stream().noneMatch(row -> row.run == id) && states.remove(id) != null;
             case VersionChange.MergeInto(long id, long into) ->
-                    heads.computeIfPresent(id, (_, head) -> new Head(head.level, into)) != null;
+                    states.computeIfPresent(id, (_, state) -> new RunState(state.level, into))
+                            != null;
             case VersionChange.AddTable(long id, TableMeta table) -> {
-                boolean fits = heads.containsKey(id) && find(id, table.number()) == null;
+                boolean fits = states.containsKey(id) && find(id, table.number()) == null;
                 rows.add(new Row(id, table));
                 fits &= pointsTruly(table);
                 nextNumber = Math.max(nextNumber, table.number() + 1);
@@ -174,8 +175,8 @@ final class VersionModel {
     }
 
     private int level(long run) {
-        Head head = heads.get(run);
-        return head == null ? -1 : head.level;
+        RunState state = states.get(run);
+        return state == null ? -1 : state.level;
     }
 
     private boolean fits() {
@@ -192,12 +193,12 @@ final class VersionModel {
                 }
             }
         }
-        for (long source : heads.keySet()) {
+        for (long source : states.keySet()) {
             long into = into(source);
-            if (into != 0 && (!heads.containsKey(into) || !isNewer(source, into))) {
+            if (into != 0 && (!states.containsKey(into) || !isNewer(source, into))) {
                 return false;
             }
-            for (long between : heads.keySet()) {
+            for (long between : states.keySet()) {
                 if (into != 0
                         && isNewer(source, between)
                         && isNewer(between, into)
@@ -210,8 +211,8 @@ final class VersionModel {
     }
 
     private long into(long run) {
-        Head head = heads.get(run);
-        return head == null ? 0 : head.into;
+        RunState state = states.get(run);
+        return state == null ? 0 : state.into;
     }
 
     private boolean isNewer(long left, long right) {
@@ -220,13 +221,13 @@ final class VersionModel {
 
     private Version version(List<SegmentMeta> segments) {
         List<Run> runs = new ArrayList<>();
-        heads.forEach(
-                (id, head) ->
+        states.forEach(
+                (id, state) ->
                         runs.add(
                                 new Run(
                                         id,
-                                        head.level,
-                                        head.into,
+                                        state.level,
+                                        state.into,
                                         rows.stream()
                                                 .filter(row -> row.run == id)
                                                 .map(Row::table)

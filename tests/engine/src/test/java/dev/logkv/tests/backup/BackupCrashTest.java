@@ -125,7 +125,7 @@ public class BackupCrashTest {
     void follow_crashesAnywhere_leavesWholeBackups_andCanBeDoneAgain() {
         prepare();
         home.driver.open();
-        int[] rounds = {0};
+        int[] cycles = {0};
         atEveryCrash(
                 () ->
                         home.backups()
@@ -137,7 +137,7 @@ public class BackupCrashTest {
                                             home.driver.perform(
                                                     StoreAction.write(Change.put("k", "v"), SYNC));
                                             last = home.driver.db().stats().sequence();
-                                            return ++rounds[0] < 4;
+                                            return ++cycles[0] < 4;
                                         },
                                         ProgressListener.NONE),
                 this::createAgain);

@@ -49,14 +49,14 @@ class BackupFollowTest {
         site.copy(STORE, COPY);
         site.follow(
                 9,
-                round -> {
-                    if (round == 0 && isOlderCopy) {
+                cycle -> {
+                    if (cycle == 0 && isOlderCopy) {
                         site.put(STORE, "two");
-                    } else if (round == 1) {
+                    } else if (cycle == 1) {
                         replaceFiles();
                         site.put(STORE, "new");
                     }
-                    return round < 2;
+                    return cycle < 2;
                 });
         assertThat(site.newestText()).isEqualTo("new");
     }
@@ -69,12 +69,12 @@ class BackupFollowTest {
         site.put(STORE, "undone".repeat(20));
         site.follow(
                 9,
-                round -> {
-                    if (round == 0) {
+                cycle -> {
+                    if (cycle == 0) {
                         overwriteLog();
                         site.put(STORE, "new");
                     }
-                    return round < 2;
+                    return cycle < 2;
                 });
         assertThat(site.newestText()).isEqualTo("new");
     }
@@ -133,12 +133,12 @@ class BackupFollowTest {
         }
         site.follow(
                 9,
-                round -> {
-                    if (round == 0) {
+                cycle -> {
+                    if (cycle == 0) {
                         corruptTables(path);
                         site.clock.advance(60 * BackupSite.MINUTE);
                     }
-                    return round == 0;
+                    return cycle == 0;
                 });
     }
 
@@ -171,15 +171,15 @@ class BackupFollowTest {
         site.put(STORE, "one");
         site.follow(
                 9,
-                round -> {
-                    if (round == 0) {
+                cycle -> {
+                    if (cycle == 0) {
                         try (LogKV store = site.open(STORE)) {
                             store.put(KEY, new byte[] {'2'});
                             site.copy(STORE, COPY); // no witness for the batch yet
                         }
                         replaceFiles();
                     }
-                    return round < 1;
+                    return cycle < 1;
                 });
         assertThat(site.newestText()).isEqualTo("2");
         assertThat(site.numbers()).containsExactly(1L);
@@ -191,13 +191,13 @@ class BackupFollowTest {
         site.create(STORE);
         site.follow(
                 9,
-                round -> {
-                    if (round == 0) {
+                cycle -> {
+                    if (cycle == 0) {
                         try (LogKV store = site.open(STORE)) {
                             store.changes("search", FeedStart.now()).close();
                         }
                     }
-                    return round < 1;
+                    return cycle < 1;
                 });
         site.backups.restore(RESTORED, new RestorePoint.OfBackup(1), NONE);
         SimulatedAdmin.of(site.fs).repair(STORE, COPY, NONE);

@@ -309,10 +309,10 @@ class BackupRetentionTest {
             site.put(store, "first");
             site.follow(
                     2,
-                    round -> {
+                    cycle -> {
                         store.load(load -> load.put(KEY, KEY));
                         site.clock.advance(15 * MINUTE);
-                        return round < 6;
+                        return cycle < 6;
                     });
         }
         assertThat(site.textOf(1)).isEqualTo("first");

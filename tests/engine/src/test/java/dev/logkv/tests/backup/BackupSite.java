@@ -86,10 +86,10 @@ public final class BackupSite {
         return number;
     }
 
-    /** Runs continuous backup on an hourly schedule while {@code step} accepts the round number. */
+    /** Runs continuous backup on an hourly schedule while {@code step} accepts the cycle number. */
     void follow(int keep, IntPredicate step) {
-        int[] round = {0};
-        backups.follow(STORE, Duration.ofHours(1), keep, _ -> step.test(round[0]++), NONE);
+        int[] cycle = {0};
+        backups.follow(STORE, Duration.ofHours(1), keep, _ -> step.test(cycle[0]++), NONE);
     }
 
     void shiftClock(long millis) {
@@ -129,10 +129,10 @@ public final class BackupSite {
         }
     }
 
-    /** Runs rounds of a continuous backup, with their pauses. */
-    void run(BackgroundBackup backup, int rounds) {
-        for (int i = 0; i < rounds; i++) {
-            scheduler.advance(backup.round());
+    /** Runs cycles of a continuous backup, with their pauses. */
+    void run(BackgroundBackup backup, int cycles) {
+        for (int i = 0; i < cycles; i++) {
+            scheduler.advance(backup.cycle());
         }
     }
 

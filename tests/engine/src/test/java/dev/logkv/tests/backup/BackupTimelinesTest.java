@@ -363,7 +363,7 @@ class BackupTimelinesTest {
         putAll(home, "a", 10);
         long wanted = home.create().sequence();
         List<BackupFixture> stores = new ArrayList<>(List.of(home));
-        int[] rounds = {0};
+        int[] cycles = {0};
         home.backups()
                 .follow(
                         home.path,
@@ -371,12 +371,12 @@ class BackupTimelinesTest {
                         9,
                         _ -> {
                             putAll(stores.getLast(), "b", 3);
-                            if (++rounds[0] == 3) {
+                            if (++cycles[0] == 3) {
                                 stores.add(restoreInPlace(wanted));
                                 putAll(stores.getLast(), "c", 15);
                             }
                             home.clock.advance(20_000);
-                            return rounds[0] < 9;
+                            return cycles[0] < 9;
                         },
                         ProgressListener.NONE);
         assertThat(home.backups().verify(ProgressListener.NONE).problems()).isEmpty();
@@ -395,21 +395,21 @@ class BackupTimelinesTest {
     void follow_aStoreThatIsReplacedByItsCopy_hasThatKeepItsLog() throws IOException {
         write(home, 5);
         List<BackupFixture> stores = new ArrayList<>(List.of(home));
-        int[] rounds = {0};
+        int[] cycles = {0};
         home.backups()
                 .follow(
                         home.path,
                         Duration.ofHours(1),
                         99,
                         _ -> {
-                            if (++rounds[0] == 2) {
+                            if (++cycles[0] == 2) {
                                 stores.add(replaceByCopy());
                             }
                             for (int i = 0; i < 3; i++) {
                                 write(stores.getLast(), 3);
                                 stores.getLast().driver.perform(new StoreAction.Flush());
                             }
-                            return rounds[0] < 6;
+                            return cycles[0] < 6;
                         },
                         ProgressListener.NONE);
 

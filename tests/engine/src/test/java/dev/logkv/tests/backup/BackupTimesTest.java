@@ -164,14 +164,14 @@ class BackupTimesTest {
     }
 
     @Test
-    void follow_anIdleStore_hasTheTimeOfEachRound() {
+    void follow_anIdleStore_hasTheTimeOfEachCycle() {
         begin();
         site.follow(
                 9,
-                round -> {
+                cycle -> {
                     assertThat(site.textAt(site.clock.millis() - 1)).isEqualTo("first");
                     site.clock.advance(1_000);
-                    return round < 3;
+                    return cycle < 3;
                 });
     }
 
@@ -181,9 +181,9 @@ class BackupTimesTest {
         site.shiftClock(YEAR);
         site.follow(
                 9,
-                round -> {
-                    site.shiftClock(round == 0 ? -YEAR : 61 * MINUTE);
-                    return round < 2;
+                cycle -> {
+                    site.shiftClock(cycle == 0 ? -YEAR : 61 * MINUTE);
+                    return cycle < 2;
                 });
         assertThat(site.numbers()).containsExactly(1L, 2L, 3L);
     }

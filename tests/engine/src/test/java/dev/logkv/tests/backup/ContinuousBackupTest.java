@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the background backup to an object store, round by round: outages, takeovers, retention and
+ * Tests the background backup to an object store, cycle by cycle: outages, takeovers, retention and
  * cost.
  */
 class ContinuousBackupTest {
@@ -61,16 +61,16 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void round_withRandomFaults_hasAlwaysCopiedWhatItsStatusSays() {
+    void cycle_withRandomFaults_hasAlwaysCopiedWhatItsStatusSays() {
         Seeds.run(
                 0,
                 Budget.start(1),
                 seed -> {
-                    var round = new ContinuousBackupTest(); // a site and a bucket of its own
+                    var trial = new ContinuousBackupTest(); // a site and a bucket of its own
                     try {
-                        round.runWithRandomFaults(seed);
+                        trial.runWithRandomFaults(seed);
                     } finally {
-                        round.close();
+                        trial.close();
                     }
                 });
     }
@@ -98,7 +98,7 @@ class ContinuousBackupTest {
                                 ? Fault.values()[random.nextInt(Fault.values().length)]
                                 : Fault.NONE;
                     };
-            for (int round = 0; round < 80; round++) {
+            for (int cycle = 0; cycle < 80; cycle++) {
                 site.run(backup, 1);
                 if (random.nextInt(10) == 0) {
                     store.compact();
@@ -290,7 +290,7 @@ class ContinuousBackupTest {
         return new Leader(cluster, shard, term, 0, 16_383);
     }
 
-    /** Runs one round, and returns its problem, or "" for none. */
+    /** Runs one cycle, and returns its problem, or "" for none. */
     private static String once(BackupRepository repository, Path store) {
         BackgroundBackup backup = repository.unstarted(store, Policy.DEFAULT);
         backup.finish();
@@ -478,7 +478,7 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void round_withALongerInterval_pausesForThat() {
+    void cycle_withALongerInterval_pausesForThat() {
         site.put(STORE, "text");
         BackgroundBackup backup =
                 writer.unstarted(
@@ -489,7 +489,7 @@ class ContinuousBackupTest {
                                 1 << 20,
                                 Duration.ofSeconds(20)));
 
-        assertThat(backup.round()).isEqualTo(20_000);
+        assertThat(backup.cycle()).isEqualTo(20_000);
         backup.finish();
     }
 

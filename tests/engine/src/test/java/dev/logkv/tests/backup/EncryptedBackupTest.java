@@ -157,7 +157,7 @@ class EncryptedBackupTest {
                 site.clock.advance(Duration.ofDays(days).toMillis());
                 var backup =
                         remote.encrypted(keys(2)).unstarted(STORE, ContinuousBackup.Policy.DEFAULT);
-                backup.round();
+                backup.cycle();
                 backup.finish();
 
                 assertThat(both.verify(NONE).sound().contains(1L)).isEqualTo(days == 1);

@@ -140,7 +140,7 @@ class ReplicaBackupTest {
     }
 
     @Test
-    void writer_thatWasBehindBetweenTwoRounds_refusesThatTime() {
+    void writer_thatWasBehindBetweenTwoCycles_refusesThatTime() {
         BackgroundBackup writer = startAndDepose(root);
         site.clock.advance(50_000);
         long behind = site.clock.millis() - 20_000;
@@ -218,7 +218,7 @@ class ReplicaBackupTest {
         BackgroundBackup standby = start(root, second, COPY);
         for (int i = 0; i < 200; i++) {
             site.run(writer, 1);
-            var _ = standby.round();
+            var _ = standby.cycle();
             assertThat(standby.status().hasBackup()).isTrue();
             assertThat(standby.status().lag()).isZero();
         }

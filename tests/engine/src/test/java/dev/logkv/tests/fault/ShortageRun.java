@@ -185,7 +185,7 @@ public final class ShortageRun {
             case 10 -> attempt(db::compact);
             case 11 -> attempt(() -> store.scheduler().advance(1_100));
             case 12 -> attempt(this::readFeed);
-            case 13 -> attempt(backup::round);
+            case 13 -> attempt(backup::cycle);
             case 14 -> useNamedBucket(text);
             default -> attempt(db::stats);
         }
@@ -325,7 +325,7 @@ public final class ShortageRun {
         readFeed();
         assertThat(withoutRepeats(fed)).isEqualTo(withoutRepeats(states));
         clock.advance(60_000); // until a backup that has failed is due again
-        backup.round();
+        backup.cycle();
         backup.finish();
         assertThat(backup.status().problem()).isEmpty();
         repository.restore(RESTORED, new RestorePoint.Newest(), ProgressListener.NONE);

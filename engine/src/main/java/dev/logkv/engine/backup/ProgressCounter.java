@@ -3,18 +3,18 @@ package dev.logkv.engine.backup;
 import dev.logkv.ProgressListener;
 
 /** Counts the bytes that an operation has processed, and reports them. Not thread-safe. */
-final class Progress {
+final class ProgressCounter {
     private final ProgressListener listener;
     private final long total;
     private long done;
 
-    Progress(ProgressListener listener, long total) {
+    ProgressCounter(ProgressListener listener, long total) {
         this.listener = listener;
         this.total = total;
     }
 
-    static Progress none() {
-        return new Progress(ProgressListener.NONE, 0);
+    static ProgressCounter none() {
+        return new ProgressCounter(ProgressListener.NONE, 0);
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoreAdoptionTest {
+class DirectoryConversionTest {
     private static final Consumer<LogKV> ACCEPT = _ -> {};
 
     @TempDir Path root;
@@ -31,7 +31,7 @@ class StoreAdoptionTest {
             Files.writeString(node.resolve("notes.txt"), "not the store's");
 
             crashed = crashes(node, 0, step);
-            if (Files.exists(node.resolve(StoreAdoption.MARKER))) {
+            if (Files.exists(node.resolve(DirectoryConversion.MARKER))) {
                 assertIsNoStore(node);
             } else {
                 assertComplete(node, id);
@@ -40,7 +40,7 @@ class StoreAdoptionTest {
                 assertComplete(store(node, 0), id);
             }
 
-            assertThat(StoreAdoption.forFounding(node, 0, ACCEPT)).isEqualTo(1);
+            assertThat(DirectoryConversion.forFounding(node, 0, ACCEPT)).isEqualTo(1);
             assertComplete(store(node, 0), id);
             assertThat(node.resolve("notes.txt")).exists();
         }
@@ -54,8 +54,8 @@ class StoreAdoptionTest {
             Path node = root.resolve("node" + step);
             crashed = crashes(node, 2, step);
 
-            assertThat(StoreAdoption.forFounding(node, 2, ACCEPT)).isEqualTo(2);
-            assertThat(StoreAdoption.forFounding(node, 0, ACCEPT)).isEqualTo(2);
+            assertThat(DirectoryConversion.forFounding(node, 2, ACCEPT)).isEqualTo(2);
+            assertThat(DirectoryConversion.forFounding(node, 0, ACCEPT)).isEqualTo(2);
         }
     }
 
@@ -67,13 +67,13 @@ class StoreAdoptionTest {
                     throw new IllegalStateException("uses database 3");
                 };
 
-        assertThatThrownBy(() -> StoreAdoption.forFounding(root, 0, refuse))
+        assertThatThrownBy(() -> DirectoryConversion.forFounding(root, 0, refuse))
                 .hasMessage("uses database 3");
         assertRefused(root, 2, "founds one shard, not 2");
         try (LogKV _ = LogKV.open(root)) {
             assertRefused(root, 1, "by this process");
         }
-        assertThatThrownBy(() -> StoreAdoption.forJoining(root))
+        assertThatThrownBy(() -> DirectoryConversion.forJoining(root))
                 .hasMessageContaining("contains data");
         assertComplete(root, id);
     }
@@ -86,9 +86,9 @@ class StoreAdoptionTest {
 
         LogKV.open(store(root, 1)).close();
         assertRefused(root, 2, "has the stores of 3 shards, not 2");
-        assertThatThrownBy(() -> StoreAdoption.forJoining(root))
+        assertThatThrownBy(() -> DirectoryConversion.forJoining(root))
                 .hasMessageContaining("contains data");
-        assertThat(root.resolve(StoreAdoption.MARKER)).doesNotExist();
+        assertThat(root.resolve(DirectoryConversion.MARKER)).doesNotExist();
 
         Path aside = Files.move(root.resolve("shards"), root.resolve("aside"));
         createStore(root); // an earlier release created one beside the shards
@@ -110,7 +110,7 @@ class StoreAdoptionTest {
 
     @Test
     void found_storeOfAnotherNode_isRefused() {
-        StoreAdoption.forFounding(root, 1, ACCEPT);
+        DirectoryConversion.forFounding(root, 1, ACCEPT);
 
         assertRefused(store(root, 0), 0, "is inside the directory of the cluster node");
     }
@@ -120,7 +120,7 @@ class StoreAdoptionTest {
         Files.writeString(root.resolve("thesis.tex"), "");
 
         assertRefused(root, 0, "contains 'thesis.tex'");
-        assertThatThrownBy(() -> StoreAdoption.forJoining(root))
+        assertThatThrownBy(() -> DirectoryConversion.forJoining(root))
                 .hasMessageContaining("contains 'thesis.tex'");
     }
 
@@ -130,8 +130,8 @@ class StoreAdoptionTest {
         Files.createDirectories(node.resolve("lost+found"));
         Files.createDirectories(node.resolve("node"));
 
-        StoreAdoption.forJoining(node);
-        StoreAdoption.forJoining(node);
+        DirectoryConversion.forJoining(node);
+        DirectoryConversion.forJoining(node);
 
         assertIsNoStore(node);
         assertThatThrownBy(() -> LogKV.verify(node)).hasMessageContaining("cluster node");
@@ -149,7 +149,7 @@ class StoreAdoptionTest {
                     }
                 };
         try {
-            new StoreAdoption(node, crashPoint).found(shards, ACCEPT);
+            new DirectoryConversion(node, crashPoint).found(shards, ACCEPT);
             return false;
         } catch (Crash _) {
             return true;
@@ -184,7 +184,7 @@ class StoreAdoptionTest {
     }
 
     private static void assertRefused(Path node, int shards, String message) {
-        assertThatThrownBy(() -> StoreAdoption.forFounding(node, shards, ACCEPT))
+        assertThatThrownBy(() -> DirectoryConversion.forFounding(node, shards, ACCEPT))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(message);
     }

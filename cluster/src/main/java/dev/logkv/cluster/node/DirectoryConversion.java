@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * when it is complete. So no open sees a partial store, and the same call resumes after a crash.
  * The files are renamed, not copied, which keeps the store's id, backup holds and named feeds.
  */
-final class StoreAdoption {
+final class DirectoryConversion {
     /** Named like the newest possible manifest. On disk: never change. */
     static final String MARKER = "999999999999.manifest";
 
@@ -62,11 +62,11 @@ final class StoreAdoption {
     private final Runnable crashPoint;
 
     /**
-     * Creates an adoption of a directory, which need not exist.
+     * Creates a conversion of a directory, which need not exist.
      *
      * @param crashPoint runs after each change to the file system; tests throw from it
      */
-    StoreAdoption(Path directory, Runnable crashPoint) {
+    DirectoryConversion(Path directory, Runnable crashPoint) {
         this.directory = directory;
         this.crashPoint = crashPoint;
     }
@@ -81,7 +81,7 @@ final class StoreAdoption {
      * @throws IllegalStateException if the directory cannot found such a cluster
      */
     static int forFounding(Path directory, int shards, Consumer<LogKV> preparer) {
-        return new StoreAdoption(directory, () -> {}).found(shards, preparer);
+        return new DirectoryConversion(directory, () -> {}).found(shards, preparer);
     }
 
     /**
@@ -90,14 +90,14 @@ final class StoreAdoption {
      * @throws IllegalStateException if it has data or foreign files
      */
     static void forJoining(Path directory) {
-        new StoreAdoption(directory, () -> {}).join();
+        new DirectoryConversion(directory, () -> {}).join();
     }
 
     int found(int shards, Consumer<LogKV> preparer) {
         try {
             checkNotNested();
             if (!storeFiles(directory).isEmpty()) {
-                adoptStore(shards, preparer);
+                convertStore(shards, preparer);
             }
             if (Files.isDirectory(unfinishedStore())) {
                 rename(unfinishedStore(), store(0));
@@ -131,7 +131,7 @@ final class StoreAdoption {
     }
 
     /** Moves the files of the store in the directory itself to the unfinished store. */
-    private void adoptStore(int shards, Consumer<LogKV> preparer) throws IOException {
+    private void convertStore(int shards, Consumer<LogKV> preparer) throws IOException {
         if (shards > 1) {
             throw new IllegalStateException(
                     "the store in %s founds one shard, not %s. Omit --shards, or use an empty directory"

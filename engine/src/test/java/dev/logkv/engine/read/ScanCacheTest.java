@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares repeated short scans, which the cache serves, with scans without a limit. */
-class HeadCacheTest {
+class ScanCacheTest {
     private static final int STEPS = 3_000;
     private static final Range FIRST = Range.all().limit(1);
 
@@ -92,8 +92,8 @@ class HeadCacheTest {
     }
 
     @Test
-    void scan_rangeThatOutgrowsItsHeadAndDrains_missesNoEntry() {
-        int count = 3 * RangeHead.ENTRIES_MAX;
+    void scan_rangeThatOutgrowsTheCacheAndDrains_missesNoEntry() {
+        int count = 3 * FirstEntries.ENTRIES_MAX;
         try (LogKV db = LogKV.inMemory()) {
             leaveAGap(db.bucket("other"));
             for (int poll = 0; poll < count; poll++) {

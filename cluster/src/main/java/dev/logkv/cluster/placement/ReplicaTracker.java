@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * not show that: it is 0 for a replica that is cut off from an idle leader, and large for one that
  * keeps up with a busy one.
  */
-public final class Progress {
+public final class ReplicaTracker {
     /** A replica is current if it has caught up with a time within this many report intervals. */
     private static final int INTERVALS_MAX = 8;
 
@@ -35,7 +35,7 @@ public final class Progress {
     private final Map<String, Long> silentNanos = new HashMap<>();
     private long updatedNanos;
 
-    Progress(Reports reports, NodeClock clock) {
+    ReplicaTracker(Reports reports, NodeClock clock) {
         this.reports = reports;
         this.clock = clock;
         updatedNanos = clock.nanos();

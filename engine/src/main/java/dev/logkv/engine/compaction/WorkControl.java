@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
  * Lets the caller of a flush or compaction step cancel it and learn how many bytes it wrote. An
  * instance serves one flush or step, on the thread that runs it.
  */
-public final class Progress {
+public final class WorkControl {
 
     /**
      * Operations between cancellation checks: few enough to stop promptly, and enough to make the
@@ -14,9 +14,9 @@ public final class Progress {
      */
     private static final int OPERATIONS_BETWEEN = 256;
 
-    /** Returns a progress that is never cancelled. */
-    public static Progress free() {
-        return new Progress(() -> false);
+    /** Returns a control that is never cancelled. */
+    public static WorkControl neverCancelled() {
+        return new WorkControl(() -> false);
     }
 
     private final BooleanSupplier stopped;
@@ -26,7 +26,7 @@ public final class Progress {
     /**
      * @param stopped polled periodically; true cancels the work, which then deletes its output
      */
-    public Progress(BooleanSupplier stopped) {
+    public WorkControl(BooleanSupplier stopped) {
         this.stopped = stopped;
     }
 

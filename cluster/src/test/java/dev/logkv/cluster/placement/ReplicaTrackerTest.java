@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which replicas count as current, and which members as silent. */
-class ProgressTest {
+class ReplicaTrackerTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Placement placement =
             new Placement(
@@ -43,7 +43,7 @@ class ProgressTest {
         }
 
         assertThat(isCurrent()).isFalse();
-        assertThat(view.progress().behindMillis("follower", 0)).hasValue(4_000);
+        assertThat(view.tracker().behindMillis("follower", 0)).hasValue(4_000);
     }
 
     @Test
@@ -72,15 +72,15 @@ class ProgressTest {
         nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         second(7, 7);
         assertThat(view.reports().isHeard("follower")).isTrue();
-        assertThat(view.progress().silentMillis("follower")).isEqualTo(2_000);
+        assertThat(view.tracker().silentMillis("follower")).isEqualTo(2_000);
 
         view.reports().setAnswers("follower", true);
         second(7, 7);
-        assertThat(view.progress().silentMillis("follower")).isZero();
+        assertThat(view.tracker().silentMillis("follower")).isZero();
 
         fsyncMillis = 60_000;
         second(7, 7);
-        assertThat(view.progress().silentMillis("follower")).isEqualTo(1_000);
+        assertThat(view.tracker().silentMillis("follower")).isEqualTo(1_000);
     }
 
     @Test
@@ -158,10 +158,10 @@ class ProgressTest {
         for (int crash = 1; crash <= 3; crash++) {
             view.reports().setAnswers("follower", true);
             second(7, 0);
-            assertThat(view.progress().silentMillis("follower")).isZero();
+            assertThat(view.tracker().silentMillis("follower")).isZero();
             view.reports().setAnswers("follower", false);
             second(7, 0);
-            assertThat(view.progress().silentMillis("follower")).isEqualTo(crash * 1_000);
+            assertThat(view.tracker().silentMillis("follower")).isEqualTo(crash * 1_000);
         }
     }
 
@@ -172,7 +172,7 @@ class ProgressTest {
     }
 
     private boolean isCurrent() {
-        return view.progress().isCurrent("follower", 0);
+        return view.tracker().isCurrent("follower", 0);
     }
 
     private void second(long leaderIndex, long followerIndex) {
@@ -188,7 +188,7 @@ class ProgressTest {
                 followerIndex,
                 new Report.Details(
                         "", false, fsyncMillis, List.of(), leaderless, Map.of(), List.of()));
-        view.progress().update(placement);
+        view.tracker().update(placement);
     }
 
     private void report(String id, long run, long applied, Report.Details details) {

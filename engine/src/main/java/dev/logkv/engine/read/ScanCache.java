@@ -7,26 +7,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view's cache of the first entries of the ranges that are scanned again and again, such as a
- * queue or a ranking. Such a scan applies the few writes since the previous one to a {@link
- * RangeHead}, instead of sorting them into the memtable's tree, seeking in every source and
+ * queue or a ranking. Such a scan applies the few writes since the previous one to its {@link
+ * FirstEntries}, instead of sorting them into the memtable's tree, seeking in every source and
  * skipping the dead keys.
  *
  * <p>Thread-safe. A slot is immutable and a fact about the view, so a lost update is harmless.
  */
-final class HeadCache {
+final class ScanCache {
 
     private static final int SLOT_BITS = 6;
 
     /** The greatest limit of a scan that is cached, which leaves room to read ahead. */
-    private static final int LIMIT_MAX = RangeHead.ENTRIES_MAX / 2;
+    private static final int LIMIT_MAX = FirstEntries.ENTRIES_MAX / 2;
 
     /** With more writes between two scans, applying them costs about as much as a seek. */
     private static final int WRITES_MAX = 64;
 
-    /** The close scans that precede the reading of a head, so that failed attempts cost little. */
+    /** The close scans that precede the caching of a range, so that failed attempts cost little. */
     private static final int SCANS_MIN = 32;
 
-    /** A head is read again after this many writes, so that no scan has very many to sort. */
+    /** A range is read again after this many writes, so that no scan has very many to sort. */
     private static final int UNSORTED_MAX = 4096;
 
     private sealed interface Slot {
@@ -39,18 +39,18 @@ final class HeadCache {
     private record Candidate(KeyRange range, long sequence, int scans) implements Slot {}
 
     /**
-     * @param readSequence when the head was read from the sources
+     * @param readSequence when the entries were read from the sources
      * @param readCount how many entries were asked for then
      */
     private record Cached(
-            KeyRange range, long sequence, RangeHead head, long readSequence, int readCount)
+            KeyRange range, long sequence, FirstEntries first, long readSequence, int readCount)
             implements Slot {}
 
     private final AtomicReferenceArray<@Nullable Slot> slots =
             new AtomicReferenceArray<>(1 << SLOT_BITS);
 
-    /** Notes a scan, and returns a head with its entries if the cache can provide them. */
-    @Nullable RangeHead find(LiveEntries.Reader reader, KeyRange range, long limit) {
+    /** Notes a scan, and returns its entries if the cache can provide them. */
+    @Nullable FirstEntries find(LiveEntries.Reader reader, KeyRange range, long limit) {
         // Around a roll or a bulk load, the latest writes may not be in the active memtable.
         Memtable active = reader.view().active();
         boolean applies =
@@ -58,10 +58,10 @@ final class HeadCache {
                         && limit <= LIMIT_MAX
                         && reader.visible() >= active.firstSequence() - 1
                         && reader.visible() <= active.lastSequence();
-        return applies ? headOf(reader, range, (int) limit) : null;
+        return applies ? entriesOf(reader, range, (int) limit) : null;
     }
 
-    private @Nullable RangeHead headOf(LiveEntries.Reader reader, KeyRange range, int limit) {
+    private @Nullable FirstEntries entriesOf(LiveEntries.Reader reader, KeyRange range, int limit) {
         int index = (range.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);
         Slot old = slots.getAcquire(index);
         long writes =
@@ -73,11 +73,11 @@ final class HeadCache {
         }
         Slot next = old != null && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
         if (next != old || next == null) {
-            ReadPath.settle(reader.view()); // a head made from unreadable keys must not be kept
+            ReadPath.settle(reader.view()); // entries with unreadable keys must not be kept
             slots.setRelease(
                     index, next == null ? new Candidate(range, reader.visible(), 1) : next);
         }
-        return next instanceof Cached cached ? cached.head() : null;
+        return next instanceof Cached cached ? cached.first() : null;
     }
 
     /** Returns the slot after another close scan, or null to start over. */
@@ -92,31 +92,31 @@ final class HeadCache {
 
     private static @Nullable Cached update(Cached cached, LiveEntries.Reader reader, int limit) {
         long visible = reader.visible();
-        RangeHead head =
-                cached.head()
+        FirstEntries first =
+                cached.first()
                         .advancedTo(reader.view().active(), visible, reader.nowMillis(), limit);
-        if (head == null) {
+        if (first == null) {
             return null;
         }
-        if (!head.satisfies(limit) || visible - cached.readSequence() > UNSORTED_MAX) {
+        if (!first.satisfies(limit) || visible - cached.readSequence() > UNSORTED_MAX) {
             // Doubling keeps the entries that were read in vain below those that were used.
-            int count = Math.clamp(2L * cached.readCount(), limit, RangeHead.ENTRIES_MAX);
+            int count = Math.clamp(2L * cached.readCount(), limit, FirstEntries.ENTRIES_MAX);
             return read(reader, cached.range(), count, limit);
         }
-        return head == cached.head()
+        return first == cached.first()
                 ? cached
                 : new Cached(
-                        cached.range(), visible, head, cached.readSequence(), cached.readCount());
+                        cached.range(), visible, first, cached.readSequence(), cached.readCount());
     }
 
     private static @Nullable Cached read(
             LiveEntries.Reader reader, KeyRange range, int count, int limit) {
         try {
-            RangeHead head = RangeHead.read(reader, range, count);
+            FirstEntries first = FirstEntries.read(reader, range, count);
             ReadPath.settle(reader.view());
-            return head == null || !head.satisfies(limit)
+            return first == null || !first.satisfies(limit)
                     ? null
-                    : new Cached(range, reader.visible(), head, reader.visible(), count);
+                    : new Cached(range, reader.visible(), first, reader.visible(), count);
         } catch (RuntimeException | InternalError _) {
             // It may lie beyond the limit. If not, the ordinary scan meets it again and reports it.
             return null;

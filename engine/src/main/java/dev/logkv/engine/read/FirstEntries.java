@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first live entries of a key range in scan order, at one sequence number. They are read in
- * place, so a head is valid only in the view that it was read from. Immutable, as are its
+ * place, so they are valid only in the view that they were read from. Immutable, as are the
  * operations.
  */
-final class RangeHead {
+final class FirstEntries {
 
     /** Each change copies the array of entries, so it must stay short. */
     static final int ENTRIES_MAX = 64;
 
-    /** Reading a head stops after this many dead keys, which the caller may not need to pass. */
+    /** Reading stops after this many dead keys, which the caller may not need to pass. */
     private static final int DEAD_KEYS_MAX = 256;
 
     private final KeyRange range;
@@ -36,7 +36,7 @@ final class RangeHead {
     /** Omitted entries have expired by this time, and may be live for an earlier one. */
     private final long nowMillis;
 
-    private RangeHead(
+    private FirstEntries(
             KeyRange range,
             Operation[] entries,
             @Nullable Operation edge,
@@ -53,7 +53,7 @@ final class RangeHead {
      * Reads up to this many entries. It stops at an entry on the heap, which would retain its
      * block. Returns null if it stops before the first entry.
      */
-    static @Nullable RangeHead read(LiveEntries.Reader reader, KeyRange range, int count) {
+    static @Nullable FirstEntries read(LiveEntries.Reader reader, KeyRange range, int count) {
         LiveEntries scan = LiveEntries.open(reader, range, Overlay.NONE);
         scan.giveUpAfter(DEAD_KEYS_MAX);
         List<Operation> entries = new ArrayList<>(count);
@@ -69,7 +69,7 @@ final class RangeHead {
         if (entries.isEmpty() && !isComplete) {
             return null;
         }
-        return new RangeHead(
+        return new FirstEntries(
                 range,
                 entries.toArray(new Operation[0]),
                 isComplete ? null : entries.getLast(),
@@ -83,11 +83,11 @@ final class RangeHead {
     }
 
     /**
-     * Returns this head after the writes up to a later sequence number, which must all be in one
-     * memtable. Its first entries up to a limit are live at the given time. Returns null after a
-     * range deletion in the bucket, or if the clock has gone back.
+     * Returns the entries after the writes up to a later sequence number, which must all be in one
+     * memtable. The first ones up to a limit are live at the given time. Returns null after a range
+     * deletion in the bucket, or if the clock has gone back.
      */
-    @Nullable RangeHead advancedTo(Memtable active, long visible, long timeMillis, int limit) {
+    @Nullable FirstEntries advancedTo(Memtable active, long visible, long timeMillis, int limit) {
         if (timeMillis < nowMillis) {
             return null;
         }
@@ -118,7 +118,7 @@ final class RangeHead {
         }
         return live == entries && visible == sequence
                 ? this
-                : new RangeHead(range, live, last, visible, timeMillis);
+                : new FirstEntries(range, live, last, visible, timeMillis);
     }
 
     /** Returns a source with the first entries, of which none is dead. */
@@ -177,7 +177,7 @@ final class RangeHead {
 
         @Override
         public boolean skip(BucketKey bound, long upTo) {
-            throw new IllegalStateException("a head has no dead entries to skip");
+            throw new IllegalStateException("a cached range has no dead entries to skip");
         }
 
         @Override
@@ -185,7 +185,7 @@ final class RangeHead {
             return entries[index];
         }
 
-        /** Returns that of the head, because no range deletion up to it covers the entry. */
+        /** Returns that of the last update, because no range deletion up to it covers the entry. */
         @Override
         public long sequence() {
             return sequence;

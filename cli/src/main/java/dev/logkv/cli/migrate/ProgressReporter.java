@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Shows a bar on a terminal, or else a line every few seconds. It also notices Ctrl-C, and retries
  * work that makes no progress because of an {@link Outage}.
  */
-final class Progress implements AutoCloseable {
+final class ProgressReporter implements AutoCloseable {
 
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
 
@@ -36,7 +36,7 @@ final class Progress implements AutoCloseable {
     private long startBytes;
     private long lineNanos;
 
-    Progress(Streams streams, boolean isQuiet, Duration timeout) {
+    ProgressReporter(Streams streams, boolean isQuiet, Duration timeout) {
         this.streams = streams;
         this.isQuiet = isQuiet;
         this.timeout = timeout;
