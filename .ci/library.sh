@@ -67,10 +67,13 @@ readme() {
 mkdir "$work/readme"
 cd "$work/readme"
 readme java >First.java
-expect "program of the README" "4411.99" \
+expect "program of the README" "User[name=Ada, city=London]" \
     "$java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" First.java
 readme xml | grep -qF "<version>$version</version>" || {
     echo "the version in README.md differs from the one in pom.xml: $version" >&2
     exit 1
 }
+
+expect "sources for an IDE" "dev/logkv/TypedBucket.java" \
+    "$JAVA_HOME/bin/jar" tf "$repository/dev/logkv/logkv/$version/logkv-$version-sources.jar" dev/logkv/TypedBucket.java
 echo "$passed passed, 0 failed"

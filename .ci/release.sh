@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # .ci/release.sh [URL]: builds all artifacts and their checksums into target/release. It runs no tests.
-# With the project's URL, the Maven repository also gets source and Javadoc jars.
+# With the project's URL, the Maven repository also gets Javadoc jars.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 version=$(.ci/version.sh)
