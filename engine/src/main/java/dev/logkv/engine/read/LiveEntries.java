@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CoverQuery;
 import dev.logkv.engine.entry.KeyRange;
@@ -314,8 +315,8 @@ final class LiveEntries {
 
     private long lookUp() {
         BucketKey key = BucketKey.of(current);
-        Operation found =
-                new KeySearch(hashSeed, key.bucket(), key.key(), visible, verifies).find(view);
+        long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
+        Operation found = KeySearch.find(view, hash, key.bucket(), key.key(), visible, verifies);
         seekPastKey();
         if (found == null) {
             return INVISIBLE;
