@@ -1,4 +1,4 @@
-# Sourced by the 'logkv' launcher of an installed copy. It never writes to the installation directory.
+# Sourced by the 'logkv' launcher of an installed copy. Only 'serve --make-cache' writes to the installation.
 # shellcheck shell=sh disable=SC2034,SC2154 # variables are shared with the launcher
 
 root=${here%/*}
@@ -6,6 +6,7 @@ parts=$root/launcher
 program=java
 own_jars=
 lib=$root/lib
+server_cache=$parts/serve.aot
 
 case ${XDG_CACHE_HOME:-} in
 /*) state=$XDG_CACHE_HOME/logkv/${project.version} ;;

@@ -118,6 +118,19 @@ class InstalledLauncherTest {
     }
 
     @Test
+    void serve_usesTheCache_thatWasMadeOnRequest() throws Exception {
+        Path cache = installation.resolve("launcher/serve.aot");
+
+        assertThat(run(launcher, "serve", "--make-cache")).containsExactly("logkv: wrote " + cache);
+
+        assertThat(files(cache.getParent()))
+                .containsOnlyOnce("serve.aot")
+                .noneMatch(name -> name.startsWith("serve.aot."));
+        assertThat(run(launcher, "serve", "data")).contains("-XX:AOTCache=" + cache);
+        assertThat(run(launcher, "cluster")).contains("-Xshare:auto");
+    }
+
+    @Test
     void caches_areMadeAgain_forAnotherJvmInTheSamePlace() throws Exception {
         run(launcher, "put");
         run(launcher, "put");

@@ -20,7 +20,7 @@ final class Schema {
     static final String NO = "no";
 
     /** Options that say where the settings are, or what to do with them. */
-    private static final Set<String> NO_SETTINGS = Set.of("help", "config", "check");
+    private static final Set<String> NO_SETTINGS = Set.of("help", "config", "check", "make-cache");
 
     private static final String NEGATION = "no-";
 

@@ -71,6 +71,12 @@ public final class ServeCommand implements Callable<Integer> {
                     "Check the settings, print them with their origins, and exit without serving.")
     private boolean checks;
 
+    @Option(
+            names = "--make-cache",
+            description =
+                    "Write a cache of the server's classes into the installation, with which later servers start faster, and exit. Give no other option.")
+    private boolean makesCache;
+
     private final StoreArguments store = new StoreArguments();
 
     /** Adds the {@link ServeOption}s, and then those of the store. */
@@ -86,6 +92,11 @@ public final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (makesCache) {
+            ServerLog.install(context.isDebug());
+            WarmUp.train();
+            return ExitCodes.OK;
+        }
         Configuration configuration =
                 Configuration.apply(spec.commandLine(), file, System.getenv(), context.streams());
         if (!configuration.has("dir")) {

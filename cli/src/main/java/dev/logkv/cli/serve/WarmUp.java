@@ -13,14 +13,13 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Runs requests on a scratch server before the real one starts, so that the JVM has loaded and
- * compiled their code when the first client arrives. The scratch server of a node is a cluster of
- * its own, which it leads: a follower is thus ready to become a leader.
+ * compiled their code when the first client arrives. A node does the same, although it may start as
+ * a follower: it runs this code as soon as it leads.
  *
- * <p>It listens on free loopback ports, with a random password, and keeps its data in a temporary
+ * <p>It listens on a free loopback port, with a random password, and keeps its data in a temporary
  * directory. It shares nothing but the process with the real server.
  */
 final class WarmUp {
@@ -37,27 +36,24 @@ final class WarmUp {
 
     private static final long MEMORY_BYTES = 32 << 20;
 
-    private final Supplier<ServerOptions.Builder> template;
-    private final boolean isNode;
-    private final String password = UUID.randomUUID().toString();
+    private final ServerOptions.Builder template;
     private final long endNanos = System.nanoTime() + TIME_MAX.minus(CLOSING_TIME).toNanos();
 
     /** Whether a signal ends the process. */
     private volatile boolean isStopping;
 
-    private WarmUp(Supplier<ServerOptions.Builder> template, boolean isNode) {
+    private WarmUp(ServerOptions.Builder template) {
         this.template = template;
-        this.isNode = isNode;
     }
 
     /**
      * Warms the process up, and returns a line for the log. A failure only ends the warm-up.
      *
-     * @param template returns the real server's options that choose code, such as its compression
+     * @param template has the real server's options that choose code, such as its compression
      */
-    static String run(Supplier<ServerOptions.Builder> template, boolean isNode) {
+    static String run(ServerOptions.Builder template) {
         long startNanos = System.nanoTime();
-        var warmUp = new WarmUp(template, isNode);
+        var warmUp = new WarmUp(template);
         OneLineLoggers.setMuted(true);
         try {
             long requests = warmUp.runInScratchDirectory();
@@ -73,6 +69,35 @@ final class WarmUp {
         }
     }
 
+    /**
+     * Runs the code of a standalone server and of a node, for the AOT cache that the launcher has
+     * the JVM record.
+     */
+    static void train() throws IOException {
+        OneLineLoggers.setMuted(true);
+        try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
+            new WarmUp(ServerOptions.builder()).runInScratchDirectory();
+            ServerOptions options =
+                    ServerOptions.builder()
+                            .port(freePort())
+                            .raftPort(freePort())
+                            .password(UUID.randomUUID().toString())
+                            .clusterInit(1)
+                            .build();
+            try (LogKVServer node = LogKVServer.start(scratch.path(), options)) {
+                var _ = node.execute("SET", "key", "value"); // waits for the election
+            }
+        } finally {
+            OneLineLoggers.setMuted(false);
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
     private long runInScratchDirectory() throws IOException {
         try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
             var ended = new CompletableFuture<Boolean>();
@@ -82,49 +107,24 @@ final class WarmUp {
                         ended.join();
                     });
             try {
-                return isNode ? runCluster(scratch.path()) : runStandalone(scratch.path());
+                return runIn(scratch.path());
             } finally {
                 ended.complete(true);
             }
         }
     }
 
-    private long runStandalone(Path directory) throws IOException {
-        ServerOptions options = options().port(0).build();
+    private long runIn(Path directory) throws IOException {
+        String password = UUID.randomUUID().toString();
+        ServerOptions options =
+                template.port(0).password(password).memoryBytes(MEMORY_BYTES).build();
         try (LogKV store =
                         LogKV.open(
                                 directory,
                                 options.storeOptions().segmentBytes(SEGMENT_BYTES).build());
                 LogKVServer server = LogKVServer.start(store, options)) {
-            return send(server);
+            return new WarmUpClient(server.address(), password)
+                    .run(EXCHANGES, endNanos, () -> isStopping);
         }
-    }
-
-    private long runCluster(Path directory) throws IOException {
-        try (LogKVServer leader =
-                LogKVServer.start(directory.resolve("1"), nodeOptions().clusterInit(1).build())) {
-            return send(leader);
-        }
-    }
-
-    private long send(LogKVServer server) throws IOException {
-        return new WarmUpClient(server.address(), password)
-                .run(EXCHANGES, endNanos, () -> isStopping);
-    }
-
-    private ServerOptions.Builder options() {
-        return template.get().password(password).memoryBytes(MEMORY_BYTES);
-    }
-
-    private ServerOptions.Builder nodeOptions() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        int port;
-        int raftPort;
-        try (var first = new ServerSocket(0, 1, loopback);
-                var second = new ServerSocket(0, 1, loopback)) {
-            port = first.getLocalPort();
-            raftPort = second.getLocalPort();
-        }
-        return options().port(port).raftPort(raftPort);
     }
 }

@@ -32,8 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@code serve} command in a child JVM, because it changes the process's loggers. */
 @DisabledOnOs(OS.WINDOWS) // no SIGTERM
@@ -105,17 +103,12 @@ class ServeTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void warmUp_leavesNoTrace(boolean isNode) throws Exception {
+    @Test
+    void warmUp_leavesNoTrace() throws Exception {
         Path scratch = Files.createDirectory(temp.resolve("scratch"));
         jvmOptions = List.of("-Djava.io.tmpdir=" + scratch);
         warmsUp = "";
-        start(
-                temp.resolve("store"),
-                "--port=" + Ports.free(),
-                "--cluster-init=" + isNode,
-                isNode ? "--raft-port=" + Ports.free() : "--sync");
+        start(temp.resolve("store"), "--port", 0);
 
         List<String> lines = logUntilReady();
 
