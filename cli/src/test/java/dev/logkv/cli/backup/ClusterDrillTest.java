@@ -37,6 +37,8 @@ class ClusterDrillTest {
     Path root;
 
     private final List<Integer> ports = new ArrayList<>();
+    private final List<Integer> raftPorts = new ArrayList<>();
+    private final List<String> peers = new ArrayList<>();
     private final List<Process> nodes = new ArrayList<>();
     private final List<String> flags = new ArrayList<>();
     private S3Site site;
@@ -78,12 +80,12 @@ class ClusterDrillTest {
             outputs.add(
                     type(
                             line.replace("s3://bucket", S3Site.BUCKET)
-                                    .replaceFirst("--until \\S+", "--until " + until)));
+                                    .replaceFirst("^restore .*", "$0 --until " + until)));
         }
 
         assertThat(outputs.get(0))
                 .contains("the whole cluster: any point in time", "next: logkv restore");
-        assertThat(outputs.get(1)).contains("logkv serve restored1 --cluster-init");
+        assertThat(outputs.get(1)).contains("logkv serve node1 --cluster-init");
         assertThat(outputs.get(2)).contains("--join 127.0.0.1:" + ports.getFirst());
         awaitHealthy(4);
         moveLeaders(4, 0);
@@ -138,37 +140,37 @@ class ClusterDrillTest {
                 .doesNotContain("timeline 2");
     }
 
+    /** Returns the commands that list, restore and serve. This test stops and checks the nodes. */
     private static List<String> commandsOfTheManual() throws IOException {
-        return Files.readAllLines(
-                        Path.of(System.getProperty("logkv.root"), "docs/operate/backups.md"))
-                .stream()
-                .dropWhile(line -> !line.equals("### Restoring a cluster"))
+        return Files.readString(
+                        Path.of(System.getProperty("logkv.root"), "docs/operate/restore.md"))
+                .replaceAll("\\\\\\R +", "")
+                .lines()
+                .dropWhile(line -> !line.equals("## Restore a cluster"))
                 .skip(1)
-                .takeWhile(line -> !line.startsWith("#"))
-                .filter(line -> line.startsWith("    logkv "))
-                .map(String::strip)
+                .takeWhile(line -> !line.startsWith("## "))
+                .filter(line -> line.matches("\\$ logkv (backups|restore|serve) .*"))
+                .map(line -> line.substring("$ logkv ".length()))
                 .toList();
     }
 
     /** Runs a command of the manual with this test's ports, and returns its output so far. */
     private String type(String line) throws Exception {
-        String own =
-                Pattern.compile("\\b700([123])\\b")
-                        .matcher(line)
-                        .replaceAll(
-                                port -> ports.get(Integer.parseInt(port.group(1)) - 1).toString());
-        var words = new ArrayList<>(List.of(own.substring("logkv ".length()).split(" ")));
+        var words = new ArrayList<>(List.of(line.split(" ")));
         if (!words.getFirst().equals("serve")) {
             return site.run(S3Site.logkv(List.of(), words.toArray()));
         }
+        int portIndex = words.indexOf("--port") + 1;
+        int node = Integer.parseInt(words.get(portIndex)) - 7001;
+        words.set(portIndex, ports.get(node).toString());
+        words.replaceAll(
+                word -> word.startsWith("127.0.0.1:7001,") ? String.join(",", peers) : word);
         words.addAll(flags);
-        words.add("--raft-port=" + S3Site.freePort());
+        words.add("--raft-port=" + raftPorts.get(node));
         return site.output(site.serve(S3Site.logkv(List.of(), words.toArray())));
     }
 
     private void startCluster(int shards) throws Exception {
-        List<Integer> raftPorts = new ArrayList<>();
-        List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             ports.add(S3Site.freePort());
             raftPorts.add(S3Site.freePort());
@@ -179,7 +181,7 @@ class ClusterDrillTest {
                     new ArrayList<>(
                             List.of(
                                     "serve",
-                                    "node" + i,
+                                    "old" + i,
                                     "--port=" + ports.get(i),
                                     "--raft-port=" + raftPorts.get(i),
                                     "--cluster-peers=" + String.join(",", peers),

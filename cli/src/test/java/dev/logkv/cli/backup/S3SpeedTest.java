@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints the rates of docs/operate/backups.md, with the candidates taking turns: {@code ./dev suite
+ * Prints the rates of backups and restores, with the candidates taking turns: {@code ./dev suite
  * s3-speed -Dlogkv.effort=full}.
  */
 @InSuite("s3-speed")

@@ -11,7 +11,7 @@ import jdk.jfr.Threshold;
 
 /**
  * The JDK Flight Recorder (JFR) event types. Their names are public and listed in
- * docs/operate/operating.md. Only {@link Recorder} refers to this class, so that LogKV runs without
+ * docs/reference/metrics.md. Only {@link Recorder} refers to this class, so that LogKV runs without
  * the module {@code jdk.jfr}.
  */
 @SuppressWarnings("UnusedVariable") // the Flight Recorder reads the fields

@@ -451,7 +451,7 @@ class ContinuousBackupTest {
         }
     }
 
-    /** The costs in docs/operate/backups.md are calculated from the printed counts. */
+    /** The costs in docs/reference/backups.md agree with the printed counts. */
     @ParameterizedTest
     @ValueSource(ints = {0, 60, 1})
     void requests_followTheWrites(int writeEverySeconds) {
