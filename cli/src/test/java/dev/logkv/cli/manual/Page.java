@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A Markdown file of the repository. */
@@ -27,6 +28,18 @@ record Page(Path file, String text) {
         return find("(?ms)^```(?:" + language + ")\n(.*?)^```", text);
     }
 
+    /** Returns the part under a heading, with its subsections. */
+    Page section(String anchor) {
+        Matcher heading = Pattern.compile("(?m)^(#+) (.*)").matcher(text);
+        while (heading.find()) {
+            if (anchorOf(heading.group(2)).equals(anchor)) {
+                String next = "(?m)^#{1," + heading.group(1).length() + "} ";
+                return new Page(file, text.substring(heading.end()).split(next, 2)[0]);
+            }
+        }
+        throw new IllegalArgumentException(file + " has no heading " + anchor);
+    }
+
     /** Returns the targets of the relative links and images. */
     List<String> links() {
         return find("\\]\\(([^):\\s]+)\\)", prose().replaceAll("`[^`]*`", ""));
@@ -41,10 +54,7 @@ record Page(Path file, String text) {
     Set<String> anchors() {
         var anchors = new HashSet<String>();
         for (String heading : find("(?m)^#+ (.*)", prose())) {
-            String stem =
-                    heading.toLowerCase(Locale.ROOT)
-                            .replaceAll("(?U)[^\\w -]", "")
-                            .replace(' ', '-');
+            String stem = anchorOf(heading);
             String anchor = stem;
             for (int repeat = 1; !anchors.add(anchor); repeat++) {
                 anchor = stem + "-" + repeat;
@@ -53,11 +63,16 @@ record Page(Path file, String text) {
         return anchors;
     }
 
+    private static String anchorOf(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("(?U)[^\\w -]", "").replace(' ', '-');
+    }
+
     private String prose() {
         return text.replaceAll("(?ms)^ *```.*?^ *```", "");
     }
 
-    private static List<String> find(String regex, String text) {
+    /** Returns the first group of each match. */
+    static List<String> find(String regex, String text) {
         return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
     }
 }

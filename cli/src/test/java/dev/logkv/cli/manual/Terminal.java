@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.Main;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,9 +20,10 @@ final class Terminal implements AutoCloseable {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String PROMPT = "-- the command has ended --";
 
-    /** Ends a tutorial's loop that waits for something that never happens. */
+    /** Ends a command that waits for something that never happens. */
     private static final int SECONDS_MAX = 180;
 
+    private final Path directory;
     private final Path bin;
     private final Process shell;
 
@@ -29,6 +31,7 @@ final class Terminal implements AutoCloseable {
      * Without {@code realRedis}, a LogKV server and a small client stand in for Redis's programs.
      */
     Terminal(Path directory, Path examples, boolean realRedis) throws IOException {
+        this.directory = directory;
         bin = Files.createDirectory(directory.resolve("bin"));
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
         install("logkv", jvm(Main.class));
@@ -52,20 +55,40 @@ final class Terminal implements AutoCloseable {
         environment.put("CLASSPATH", CLASS_PATH + ":.");
         environment.put("EXAMPLES", examples.toString());
         shell = builder.redirectError(directory.resolve("stderr.log").toFile()).start();
-        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS).execute(this::close);
     }
 
     /** Runs a command, and returns its standard output. */
     String type(String command) throws IOException {
         shell.outputWriter(UTF_8).append(command + "\necho '" + PROMPT + "'\n").flush();
-        var output = new StringBuilder();
-        for (String line; (line = shell.inputReader(UTF_8).readLine()) != null; ) {
-            if (line.equals(PROMPT)) {
-                return output.toString();
+        CompletableFuture<Void> limit =
+                CompletableFuture.runAsync(
+                        this::close,
+                        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS));
+        try {
+            var output = new StringBuilder();
+            for (String line; (line = shell.inputReader(UTF_8).readLine()) != null; ) {
+                if (line.equals(PROMPT)) {
+                    return output.toString();
+                }
+                output.append(line.stripTrailing()).append('\n');
             }
-            output.append(line.stripTrailing()).append('\n');
+            return output + "the shell has exited or timed out";
+        } finally {
+            limit.cancel(false);
         }
-        return output + "the shell has exited or timed out";
+    }
+
+    /** Returns the log files of the directory, for the message of a failure. */
+    String logs() {
+        try (var files = Files.newDirectoryStream(directory, "*.log")) {
+            var logs = new StringBuilder();
+            for (Path file : files) {
+                logs.append("\n" + file.getFileName() + ":\n" + Files.readString(file));
+            }
+            return logs.toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -1,21 +1,13 @@
 package dev.logkv.cli.manual;
 
 import static dev.logkv.cli.manual.Page.ROOT;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.InSuite;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,13 +27,8 @@ class TutorialsTest {
 
     private static final boolean IN_FULL = InSuite.Condition.isRunning("tutorials");
     private static final String SUITE_ONLY = "<!-- The rest runs only in";
-    private static final Pattern PORT = Pattern.compile("\\b(639|700)\\d\\b");
-    private static final int RAFT_PORT_OFFSET = 10_000;
 
-    /** Keeps both ports of a node below the ephemeral range, and apart from other builds. */
-    private static int nextPort = 8_200 + (int) (ProcessHandle.current().pid() % 80) * 10;
-
-    private final Map<String, String> ports = new HashMap<>();
+    private final Ports ports = new Ports();
 
     @TempDir private Path temp;
 
@@ -65,68 +52,23 @@ class TutorialsTest {
         Path example = Files.createDirectories(temp.resolve("examples/" + name));
         for (Path file : filesOf(ROOT.resolve("examples/" + name))) {
             Files.writeString(
-                    example.resolve(file.getFileName()), withFreePorts(Files.readString(file)));
+                    example.resolve(file.getFileName()), ports.replaceIn(Files.readString(file)));
         }
         Page page = page(name);
         Page part = IN_FULL ? page : new Page(page.file(), page.text().split(SUITE_ONLY)[0]);
-        String transcript = withFreePorts(String.join("", part.blocks("console")));
-        assertThat(transcript).startsWith("$ ");
+        String transcript = ports.replaceIn(String.join("", part.blocks("console")));
 
         try (var terminal = new Terminal(temp, example.getParent(), IN_FULL)) {
-            for (String step : transcript.substring(2).split("(?m)^\\$ ")) {
-                String[] commandAndOutput = step.split("(?<!\\\\)\n", 2);
-                assertThat(terminal.type(commandAndOutput[0]))
-                        .as(() -> commandAndOutput[0] + logs())
-                        .matches(withWildcards(commandAndOutput[1]));
+            for (Step step : Step.parse(transcript)) {
+                assertThat(terminal.type(step.command()))
+                        .as(() -> step.command() + terminal.logs())
+                        .matches(step.pattern());
             }
         }
     }
 
     private static Page page(String name) {
         return Page.read(ROOT.resolve("docs/start/" + name + ".md"));
-    }
-
-    /** Three dots match any text, and spaces any number of them, since columns vary in width. */
-    private static String withWildcards(String shown) {
-        return Stream.of(shown.splitWithDelimiters("\\.{3}| +", -1))
-                .map(
-                        part ->
-                                part.equals("...")
-                                        ? "(?s:.*)"
-                                        : part.startsWith(" ") ? " +" : Pattern.quote(part))
-                .collect(joining());
-    }
-
-    private String withFreePorts(String text) {
-        return PORT.matcher(text)
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), _ -> freePort()));
-    }
-
-    private static String freePort() {
-        while (!isFree(nextPort) || !isFree(nextPort + RAFT_PORT_OFFSET)) {
-            nextPort++;
-        }
-        return Integer.toString(nextPort++);
-    }
-
-    private static boolean isFree(int port) {
-        try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException inUse) {
-            return false;
-        }
-    }
-
-    private String logs() {
-        try (var files = Files.newDirectoryStream(temp, "*.log")) {
-            var logs = new StringBuilder();
-            for (Path file : files) {
-                logs.append("\n" + file.getFileName() + ":\n" + Files.readString(file));
-            }
-            return logs.toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static List<Path> filesOf(Path directory) throws IOException {
