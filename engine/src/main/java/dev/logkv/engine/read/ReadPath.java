@@ -245,7 +245,7 @@ public final class ReadPath {
         if (found.valueBytes() <= valueBytesMax) {
             return new Peek(Peek.Status.FOUND, copyOfValue(found, view));
         }
-        var _ = view.values.value(found, true); // misses unless it is in memory
+        view.values.load(found); // misses unless it is in memory
         return new Peek(Peek.Status.TOO_LONG, null);
     }
 

@@ -160,6 +160,20 @@ public final class ValueSegments {
                 operation.bytes(), operation.valueOffset(), operation.valueBytes());
     }
 
+    /** Makes the disk reads that a lone {@link #value} would, but does not touch its pages. */
+    public void load(Operation operation) {
+        if (operation.isSeparated()) {
+            ValueSegment segment = of(operation);
+            try {
+                if (segment.cachedCopy(operation) == null) {
+                    var _ = segment.offsetOf(operation, true);
+                }
+            } finally {
+                checkNotRecycled(segment);
+            }
+        }
+    }
+
     /** Returns a copy of the {@link #value} of an operation. */
     public byte[] copyOfValue(Operation operation, boolean alone) {
         if (operation.isSeparated()) {
