@@ -93,6 +93,21 @@ class LookupsTest {
         assertThat(client.run("GET a")).isEqualTo("1");
     }
 
+    /** The second server is in the position of one whose read-only store is refreshed. */
+    @Test
+    void swapByAnotherWriter_isSeenByAServerThatOnlyReads() {
+        List.of("SET a 0", "SELECT 1", "SET a 1").forEach(client::run);
+        ServerOptions options = ServerOptions.builder().port(0).build();
+        try (LogKVServer second = LogKVServer.start(store, options);
+                var reader = new RespClient(second.address())) {
+            assertThat(reader.run("GET a")).isEqualTo("0");
+
+            client.run("SWAPDB 0 1");
+
+            assertThat(reader.run("GET a")).isEqualTo("1");
+        }
+    }
+
     private List<String> pipeline(List<String> commands) {
         commands.forEach(command -> client.send((Object[]) command.split(" ")));
         client.flush();

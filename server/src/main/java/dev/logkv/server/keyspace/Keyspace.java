@@ -91,7 +91,7 @@ public final class Keyspace {
         swapPending = false;
     }
 
-    /** Discards what it keeps between rounds, because it is not the store's only writer. */
+    /** Discards what it keeps between rounds, because the store may have another writer. */
     public void forgetStored() {
         partitions = null;
     }

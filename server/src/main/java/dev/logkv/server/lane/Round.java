@@ -26,6 +26,9 @@ final class Round {
     private boolean hasEffects;
     private long heldBytes;
 
+    /** Until then, the store may be a read-only one, which a refresh changes. */
+    private boolean hasCommittedWrites;
+
     /**
      * Creates it.
      *
@@ -70,7 +73,7 @@ final class Round {
     void begin() {
         dispatcher.beginRound();
         keyspace.beginRound(backend.beginRound(work.clock().read(startNanos), this::distrust));
-        if (keyspace.isClustered() || backend.isFollower()) {
+        if (keyspace.isClustered() || !hasCommittedWrites) {
             keyspace.forgetStored();
         }
         keyspace.follow(backend.topology());
@@ -137,6 +140,7 @@ final class Round {
     /** Sends the replies. If the commit has failed, those that depend on it become errors. */
     void reply(@Nullable Throwable failure) {
         work.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
+        hasCommittedWrites |= hasEffects && failure == null;
         roundTimer.endCommit(hasEffects, keyspace.now());
         work.outbox().send(failure == null ? null : backend.errorsOf(failure, work.failures()));
     }
