@@ -108,6 +108,18 @@ class LookupsTest {
         }
     }
 
+    @Test
+    void requestAfterExec_isParsedUnderTheLimitThatTheTransactionSets() {
+        int bytes = (1 << 20) + 1;
+        List.of("CONFIG SET proto-max-bulk-len 1mb", "MULTI", "CONFIG SET proto-max-bulk-len 2mb")
+                .forEach(client::run);
+
+        client.sendRaw("EXEC\r\n*2\r\n$6\r\nSTRLEN\r\n$" + bytes + "\r\n");
+
+        assertThat(client.read()).isEqualTo("[+OK]");
+        assertThat(client.sendRaw("x".repeat(bytes) + "\r\n").read()).isEqualTo(":0");
+    }
+
     private List<String> pipeline(List<String> commands) {
         commands.forEach(command -> client.send((Object[]) command.split(" ")));
         client.flush();

@@ -161,7 +161,7 @@ final class Lookups {
         isQueueing = client.session().transaction() != null;
         Run first = client.input().pendingRun();
         boolean continues = first == null || plan(client, first.command(), first.arguments());
-        if (continues && client.input().queuedBytes() > 0) {
+        if (continues && client.input().queuedBytes() > 0 && Prefetch.mayParseAhead(client)) {
             int count = requestsMax - (client.input().hasPending() ? 1 : 0);
             client.input().peek(count, arguments -> plan(client, arguments));
         }
@@ -182,7 +182,7 @@ final class Lookups {
         if (command.has(Flag.RUNS_TRANSACTION)) {
             Transaction transaction = client.session().transaction();
             if (transaction != null && isQueueing) {
-                transaction.forEach(queued -> plan(client, queued.command(), queued.request()));
+                planQueued(client, transaction);
             }
             isQueueing = false;
         } else if (command.has(Flag.BEGINS_TRANSACTION)) {
@@ -193,6 +193,14 @@ final class Lookups {
             planKeys(new Wish(client, command, arguments, database, isQueueing));
         }
         return needs.size() < readsMax && !Prefetch.changesLimits(command);
+    }
+
+    private void planQueued(Client client, Transaction transaction) {
+        for (Transaction.Queued queued : transaction) {
+            if (!plan(client, queued.command(), queued.request())) {
+                return;
+            }
+        }
     }
 
     private void planKeys(Wish wish) {

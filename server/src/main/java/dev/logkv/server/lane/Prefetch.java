@@ -57,7 +57,7 @@ final class Prefetch {
 
     /** Adds the requests of the client's pipeline that no earlier prefetch has seen. */
     void addPipeline() {
-        if (client.session().isAuthenticated()) {
+        if (mayParseAhead(client)) {
             client.input().lookAhead(this::addRequest);
         }
     }
@@ -70,6 +70,13 @@ final class Prefetch {
         } catch (CommandException _) {
             return before; // the command will fail, and change nothing
         }
+    }
+
+    /** Returns false if a login or the client's open transaction may change the parser's limits. */
+    static boolean mayParseAhead(Client client) {
+        Transaction transaction = client.session().transaction();
+        return client.session().isAuthenticated()
+                && (transaction == null || !transaction.has(Prefetch::changesLimits));
     }
 
     /** Returns whether a command may change the limits under which later requests are parsed. */
