@@ -93,6 +93,33 @@ class LookupsTest {
         assertThat(client.run("GET a")).isEqualTo("1");
     }
 
+    /** The second server is in the position of one whose read-only store is refreshed. */
+    @Test
+    void swapByAnotherWriter_isSeenByAServerThatOnlyReads() {
+        List.of("SET a 0", "SELECT 1", "SET a 1").forEach(client::run);
+        ServerOptions options = ServerOptions.builder().port(0).build();
+        try (LogKVServer second = LogKVServer.start(store, options);
+                var reader = new RespClient(second.address())) {
+            assertThat(reader.run("GET a")).isEqualTo("0");
+
+            client.run("SWAPDB 0 1");
+
+            assertThat(reader.run("GET a")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void requestAfterExec_isParsedUnderTheLimitThatTheTransactionSets() {
+        int bytes = (1 << 20) + 1;
+        List.of("CONFIG SET proto-max-bulk-len 1mb", "MULTI", "CONFIG SET proto-max-bulk-len 2mb")
+                .forEach(client::run);
+
+        client.sendRaw("EXEC\r\n*2\r\n$6\r\nSTRLEN\r\n$" + bytes + "\r\n");
+
+        assertThat(client.read()).isEqualTo("[+OK]");
+        assertThat(client.sendRaw("x".repeat(bytes) + "\r\n").read()).isEqualTo(":0");
+    }
+
     private List<String> pipeline(List<String> commands) {
         commands.forEach(command -> client.send((Object[]) command.split(" ")));
         client.flush();
