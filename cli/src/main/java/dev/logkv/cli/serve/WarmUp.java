@@ -34,7 +34,7 @@ final class WarmUp {
     /** Small, so that flushes and compactions run too. */
     private static final long SEGMENT_BYTES = 1 << 20;
 
-    private static final long MEMORY_BYTES = 32 << 20;
+    private static final long MEMORY_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory());
 
     private final ServerOptions.Builder template;
     private final long endNanos = System.nanoTime() + TIME_MAX.minus(CLOSING_TIME).toNanos();
@@ -62,7 +62,7 @@ final class WarmUp {
                     "warmed up with %,d requests on a scratch store in %.1f s",
                     requests,
                     (System.nanoTime() - startNanos) / 1e9);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
             return "the warm-up has ended early, so the first requests will be slower: " + e;
         } finally {
             OneLineLoggers.setMuted(false);
