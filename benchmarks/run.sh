@@ -42,6 +42,14 @@ if [ "${1:-}" = speed ]; then
     speed "$@"
 fi
 
+# These two names stand for the test suites that grow a cluster, and copy a replica, under load.
+if [ "${1:-}" = cluster ] && [[ ${2:-} =~ ^(growth|catchup)$ ]]; then
+    suite=${2/catchup/copy}
+    echo "benchmarks: cluster $2 runs ./dev suite $suite, and ignores its options" >&2
+    [[ " $* " != *" --help "* ]] || exit 0
+    exec ./dev suite "$suite"
+fi
+
 if [ "${1:-}" = micro ]; then
     shift
     build benchmarks/micro

@@ -20,8 +20,6 @@ public final class ClusterCommand {
         var cluster = new CommandLine(new ClusterCommand());
         add(cluster, "rates", new ClusterRates(), "Writes and linearizable reads, beside etcd.");
         add(cluster, "failover", new Failover(), "The pause of writes when the leader ends.");
-        add(cluster, "growth", new Growth(), "Three nodes grow to five under load.");
-        add(cluster, "catchup", new CatchUp(), "A node with a small heap catches up under load.");
         add(cluster, "costs", new ShardCosts(), "The costs of a replica and of a peer.");
         return cluster;
     }

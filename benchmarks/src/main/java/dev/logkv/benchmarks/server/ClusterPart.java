@@ -27,15 +27,10 @@ abstract class ClusterPart extends Part {
     }
 
     /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
-    final LocalCluster found(Sandbox sandbox, int shards, String javaOptions)
+    final LocalCluster found(Sandbox sandbox, int shards)
             throws IOException, InterruptedException {
         progress("starting LogKV; shards: " + shards);
-        String options =
-                String.join(
-                        " ",
-                        System.getenv().getOrDefault(JAVA_OPTIONS, ""),
-                        nodeOptions,
-                        javaOptions);
+        String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + nodeOptions;
         var cluster =
                 new LocalCluster(sandbox, program(ServerKind.LOGKV), () -> node(sandbox, options));
         cluster.found(shards);

@@ -66,7 +66,7 @@ final class ClusterRates extends ClusterPart {
     void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         List<ServerKind> kinds = available(sandbox, List.of(ServerKind.LOGKV, ServerKind.ETCD));
         var contenders = new ArrayList<Contender>();
-        LocalCluster cluster = found(sandbox, 1, "");
+        LocalCluster cluster = found(sandbox, 1);
         contenders.add(new Contender(ServerKind.LOGKV, cluster.nodes(), () -> cluster.leader(0)));
         if (kinds.contains(ServerKind.ETCD)) {
             var etcd = EtcdCluster.start(this, sandbox);

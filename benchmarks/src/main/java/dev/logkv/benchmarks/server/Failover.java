@@ -4,7 +4,6 @@ import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
 import dev.logkv.benchmarks.workload.Samples;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -32,7 +31,7 @@ final class Failover extends ClusterPart {
     @Override
     void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         available(sandbox, List.of(ServerKind.LOGKV));
-        LocalCluster cluster = found(sandbox, 1, "");
+        LocalCluster cluster = found(sandbox, 1);
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("signal", "pause, ms", "writes read back", "client errors"));
         for (String signal : List.of("SIGKILL", "SIGTERM")) {
@@ -52,7 +51,7 @@ final class Failover extends ClusterPart {
                                 signal,
                                 Figures.spread(Samples.median(pauses), pauses),
                                 Figures.number(writer.acknowledged()),
-                                ShardWriter.errors(List.of(writer)).toString()));
+                                writer.errors().toString()));
             }
         }
         cluster.compareDigests();
@@ -62,7 +61,7 @@ final class Failover extends ClusterPart {
 
     private double pauseMillis(LocalCluster cluster, ShardWriter writer, boolean kills)
             throws IOException, InterruptedException {
-        writer.start(1, Duration.ofMillis(1));
+        writer.start();
         Thread.sleep((long) (seconds * 1_000));
         Server leader = cluster.leader(0);
         writer.takeLongestPauseMillis();

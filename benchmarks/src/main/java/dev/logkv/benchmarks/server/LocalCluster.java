@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class LocalCluster implements AutoCloseable {
 
     /** The time limit of steps that copy data. */
-    static final Duration COPY_TIMEOUT = Duration.ofMinutes(20);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(20);
 
     /** A node refreshes its status more often than this. */
     private static final Duration STATUS_AGE = Duration.ofMillis(300);
@@ -57,7 +57,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Runs {@code logkv cluster rebalance} to its end. */
-    void rebalance() throws IOException, InterruptedException {
+    private void rebalance() throws IOException, InterruptedException {
         sandbox.run(List.of(logkv, "cluster", "rebalance", "--server", contact()), COPY_TIMEOUT);
         awaitSettled();
     }

@@ -206,10 +206,10 @@ public final class Server {
         }
     }
 
-    /** Returns the disk space of a path below the directory, where files may come and go. */
-    long diskBytes(String path) throws IOException, InterruptedException {
+    /** Returns the disk space of the directory, where files may come and go. */
+    long diskBytes() throws IOException, InterruptedException {
         String script = "du -sk \"$0\" 2>/dev/null || :";
-        List<String> du = List.of("sh", "-c", script, directory.resolve(path).toString());
+        List<String> du = List.of("sh", "-c", script, directory.toString());
         return Long.parseLong("0" + sandbox.run(du, sandbox.timeout()).split("\t")[0]) * 1024;
     }
 

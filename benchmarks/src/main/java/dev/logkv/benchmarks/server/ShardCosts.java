@@ -59,7 +59,7 @@ final class ShardCosts extends ClusterPart {
                 new ArrayList<>(
                         List.of(List.of("shards", "writes/s, " + IN_FLIGHT + " in flight")));
         for (int count : counts()) {
-            try (LocalCluster cluster = found(sandbox, count, "")) {
+            try (LocalCluster cluster = found(sandbox, count)) {
                 List<Server> nodes = List.copyOf(cluster.nodes());
                 footprint(sandbox, nodes, "empty");
                 var samples = new ArrayList<Double>();
@@ -96,7 +96,7 @@ final class ShardCosts extends ClusterPart {
             sums.merge("anonymous memory, MiB", node.anonymousBytes() / MEBIBYTE, Double::sum);
             sums.merge("threads", (double) node.status("Threads"), Double::sum);
             sums.merge("file descriptors", (double) node.openFiles(), Double::sum);
-            sums.merge("disk, MiB", node.diskBytes(".") / MEBIBYTE, Double::sum);
+            sums.merge("disk, MiB", node.diskBytes() / MEBIBYTE, Double::sum);
         }
         sums.forEach((name, sum) -> add(state + ": " + name, sum / nodes.size()));
     }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardWriter implements Closeable {
 
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(5);
     private static final int BATCH_BYTES = 1 << 20;
 
@@ -49,18 +50,10 @@ final class ShardWriter implements Closeable {
         this.timeout = timeout;
     }
 
-    /** Writes values of about this total size, in large batches. */
-    void write(long bytes) throws IOException, InterruptedException {
-        int end = acknowledged() + (int) Math.ceilDiv(bytes, dataset.valueBytes());
-        while (acknowledged() < end) {
-            acknowledged.addAndGet(exchange(true, acknowledged(), end));
-        }
-    }
-
-    /** Starts to write batches of keys on another thread, with a pause after each. */
-    void start(int batchKeys, Duration pause) {
+    /** Starts to write one key at a time on another thread. */
+    void start() {
         isStopping = false;
-        background = new FutureTask<>(() -> writeUntilStopped(batchKeys, pause));
+        background = new FutureTask<>(this::writeUntilStopped);
         Thread.ofPlatform().daemon().start(background);
     }
 
@@ -91,12 +84,8 @@ final class ShardWriter implements Closeable {
     }
 
     /** Returns how many batches failed, by the first word of their first error. */
-    static Map<String, Long> errors(List<ShardWriter> writers) {
-        var errors = new TreeMap<String, Long>();
-        for (ShardWriter writer : writers) {
-            writer.errors.forEach((kind, count) -> errors.merge(kind, count, Long::sum));
-        }
-        return errors;
+    Map<String, Long> errors() {
+        return new TreeMap<>(errors);
     }
 
     @Override
@@ -108,12 +97,12 @@ final class ShardWriter implements Closeable {
         }
     }
 
-    private boolean writeUntilStopped(int batchKeys, Duration pause)
+    private boolean writeUntilStopped()
             throws IOException, InterruptedException {
-        for (boolean isLast = false; !isLast; Thread.sleep(pause)) {
+        for (boolean isLast = false; !isLast; Thread.sleep(WRITE_PAUSE)) {
             isLast = isStopping;
             long began = System.nanoTime();
-            acknowledged.addAndGet(exchange(true, acknowledged(), acknowledged() + batchKeys));
+            acknowledged.addAndGet(exchange(true, acknowledged(), acknowledged() + 1));
             longestPauseNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
         }
         return true;
