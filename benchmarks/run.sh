@@ -2,6 +2,8 @@
 # Builds and starts the benchmark command. Needs Linux. See benchmarks/run.sh --help and docs/benchmarks.md.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+. .ci/tools.sh
 JAVA_HOME=$(sh .mvn/find-jdk25.sh)
 export JAVA_HOME
 
