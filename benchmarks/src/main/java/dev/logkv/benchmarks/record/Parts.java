@@ -8,6 +8,7 @@ import static dev.logkv.benchmarks.record.Requirement.NODE;
 import static dev.logkv.benchmarks.record.Requirement.NPM;
 import static dev.logkv.benchmarks.record.Requirement.REDIS;
 import static dev.logkv.benchmarks.record.Requirement.REDIS_BENCHMARK;
+import static dev.logkv.benchmarks.record.Requirement.VALKEY;
 
 import java.util.List;
 
@@ -143,15 +144,16 @@ final class Parts {
                     new Part(
                             "server-rates",
                             "Server: rates",
-                            200,
-                            List.of(LAUNCHER, REDIS, REDIS_BENCHMARK, KVROCKS),
-                            "server rates --seconds 0.7"
-                                    + " --tests set,get,incr,lpush,lpop,hset,zadd,zpopmin,lrange_100",
-                            RATES_TRIAL + " --requests 1600",
+                            190,
+                            List.of(LAUNCHER, VALKEY, REDIS_BENCHMARK),
+                            "server mix",
+                            RATES_TRIAL,
                             """
-                            Tests of redis-benchmark. The servers take turns while the others
-                            are suspended. LogKV and Redis fsync once a second, and Kvrocks
-                            does not sync its WAL."""),
+                            The mix: 16 commands in turn, on a million strings, a leaderboard
+                            of a million members, and collections that grow. The servers take
+                            turns while the other is suspended, and both fsync once a second.
+                            Background work counts for the test during which it runs, so the
+                            means say more than a single row."""),
                     new Part(
                             "server-synced",
                             "Server: synced writes",
@@ -171,14 +173,6 @@ final class Parts {
                             One Node.js process adds and runs jobs with priorities, delays and
                             retries, and then checks every job. Each of three rounds has a new
                             server."""),
-                    new Part(
-                            "server-leaderboard",
-                            "Server: leaderboard",
-                            65,
-                            List.of(LAUNCHER, REDIS),
-                            "server leaderboard --rounds 3",
-                            "--members 1000 --operations 1600 --rounds 1 --warm-up-rounds 0",
-                            "An operation is `ZINCRBY` and `ZREVRANK` of one of a million members."),
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
@@ -228,8 +222,10 @@ final class Parts {
     private Parts() {}
 
     static Part named(String name) {
+        // The mix includes the leaderboard's commands.
+        String current = name.equals("server-leaderboard") ? "server-rates" : name;
         return ALL.stream()
-                .filter(part -> part.name().equals(name))
+                .filter(part -> part.name().equals(current))
                 .findFirst()
                 .orElseThrow(
                         () ->

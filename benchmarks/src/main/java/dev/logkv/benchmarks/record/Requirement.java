@@ -12,6 +12,7 @@ enum Requirement {
     MEMORY_LIMIT("a memory limit (root)", ChildProcess.LIMITED, "64", "true"),
     REDIS("redis-server"),
     REDIS_BENCHMARK("redis-benchmark"),
+    VALKEY("valkey-server"),
     KVROCKS("kvrocks"),
     ETCD("etcd"),
     NODE("node"),

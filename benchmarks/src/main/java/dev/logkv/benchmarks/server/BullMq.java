@@ -58,7 +58,7 @@ final class BullMq extends ServerPart {
         }
     }
 
-    @Option(names = "--servers", paramLabel = "A,B", description = "logkv, redis, kvrocks or all.")
+    @Option(names = "--servers", paramLabel = "A,B", description = ServerKind.CHOICES)
     private String servers = "logkv,redis";
 
     @Option(names = "--jobs", paramLabel = "N", description = "Jobs per round.")

@@ -122,10 +122,10 @@ final class ClusterRates extends ClusterPart {
                                 Figures.number(result.rate()),
                                 Figures.number(cpuMicros)));
         if (round >= 1) {
-            var sample = new RateTable.Sample(result.rate(), result.p99Millis(), cpuMicros);
+            var sample = new RateTable.Sample(result.rate(), cpuMicros);
             keep(cell.name(), sample);
             servers.add(cell, sample);
-            client.add(cell, new RateTable.Sample(0, 0, result.cpuMicros()));
+            client.add(cell, new RateTable.Sample(0, result.cpuMicros()));
         }
     }
 

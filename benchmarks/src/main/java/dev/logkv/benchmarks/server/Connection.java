@@ -68,6 +68,20 @@ public final class Connection implements Closeable {
         return read();
     }
 
+    /** Runs a command whose reply must be an integer. */
+    long number(String... command) throws IOException {
+        return parse(command[0], call(command));
+    }
+
+    /** Returns the integer in a command's reply, and throws if there is none. */
+    static long parse(String command, String reply) throws IOException {
+        try {
+            return Long.parseLong(reply);
+        } catch (NumberFormatException e) {
+            throw new IOException(command + " returned " + reply + "; expected an integer", e);
+        }
+    }
+
     /** Runs a command, and throws unless it has the expected reply. */
     void expect(String expected, String... command) throws IOException {
         send(command);

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.HdrHistogram.Histogram;
 
 /**
  * A closed-loop client on one thread: each reply is checked and followed by a new request on its
@@ -44,9 +43,7 @@ final class Load {
     record Target(int port, String prefix) {}
 
     /** The results of a run. The CPU time is the client's. */
-    record Result(long requests, double rate, double p99Millis, double cpuMicros) {}
-
-    private record Pending(int key, long sentNanos) {}
+    record Result(long requests, double rate, double cpuMicros) {}
 
     Load(int keys, int valueBytes, int connectionsMax, Duration timeout) {
         var dataset = new Dataset(valueBytes);
@@ -78,10 +75,10 @@ final class Load {
         private final Workload workload;
         private final long requestsMax;
         private final double seconds;
-        private final Histogram micros = new Histogram(2);
         private long beganNanos;
         private long nowNanos;
         private long sent;
+        private long answered;
 
         Run(Workload workload, long requestsMax, double seconds) {
             this.workload = workload;
@@ -106,7 +103,7 @@ final class Load {
                 for (Client client : clients) {
                     client.flush();
                 }
-                while (micros.getTotalCount() < sent) {
+                while (answered < sent) {
                     if (selector.select(timeout.toMillis()) == 0) {
                         throw new IOException("no reply in " + timeout.toSeconds() + " s");
                     }
@@ -118,7 +115,6 @@ final class Load {
                 return new Result(
                         sent,
                         sent / Part.secondsSince(beganNanos),
-                        micros.getValueAtPercentile(99) / 1e3,
                         (threads.getCurrentThreadCpuTime() - cpuNanos) / 1e3 / sent);
             } finally {
                 for (Client client : clients) {
@@ -131,7 +127,7 @@ final class Load {
             private final SocketChannel channel;
             private final ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES);
             private final ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
-            private final Map<Integer, Pending> pending = new HashMap<>();
+            private final Map<Integer, Integer> pendingKeys = new HashMap<>();
             private final Protocol protocol;
             private final Target target;
             private int requests;
@@ -156,7 +152,7 @@ final class Load {
                 byte[] key =
                         (target.prefix() + RedisBenchmark.key(index))
                                 .getBytes(StandardCharsets.US_ASCII);
-                pending.put(requests, new Pending(index, nowNanos));
+                pendingKeys.put(requests, index);
                 if (workload == Workload.SET) {
                     protocol.write(requests++, key, values[index]);
                 } else {
@@ -183,14 +179,14 @@ final class Load {
             }
 
             private void replied(int number, ByteBuffer reply) throws IOException {
-                Pending request = Objects.requireNonNull(pending.remove(number));
-                byte[] value = values[request.key()];
+                int key = Objects.requireNonNull(pendingKeys.remove(number));
+                byte[] value = values[key];
                 if (workload == Workload.GET
                         && !reply.position(Math.max(0, reply.limit() - value.length))
                                 .equals(ByteBuffer.wrap(value))) {
-                    throw new IOException("wrong value for key " + request.key());
+                    throw new IOException("wrong value for key " + key);
                 }
-                micros.recordValue((nowNanos - request.sentNanos()) / 1_000);
+                answered++;
                 request();
             }
         }

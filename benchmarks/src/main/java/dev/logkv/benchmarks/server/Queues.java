@@ -50,7 +50,7 @@ final class Queues extends ServerPart {
         }
     }
 
-    @Option(names = "--servers", paramLabel = "A,B", description = "logkv, redis, kvrocks or all.")
+    @Option(names = "--servers", paramLabel = "A,B", description = ServerKind.CHOICES)
     private String servers = "logkv,redis";
 
     @Option(names = "--queues", paramLabel = "A,B", description = "list, zset or all.")

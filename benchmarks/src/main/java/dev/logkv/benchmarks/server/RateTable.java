@@ -3,10 +3,13 @@ package dev.logkv.benchmarks.server;
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.workload.Samples;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,8 +30,8 @@ final class RateTable {
         }
     }
 
-    /** One round of a cell: requests per second, p99, and the server's CPU time per request. */
-    record Sample(double rate, double p99Millis, double cpuMicros) {}
+    /** One round of a cell: requests per second, and the server's CPU time per request. */
+    record Sample(double rate, double cpuMicros) {}
 
     RateTable(List<ServerKind> servers) {
         this.servers = servers;
@@ -46,21 +49,34 @@ final class RateTable {
         return failed.contains(cell);
     }
 
-    /** Returns the rates with their ranges, LogKV's rate divided by each peer's, and p99. */
+    /** Returns the rates with their ranges, and LogKV's rate divided by each peer's. */
     List<List<String>> rates(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
-        addValues(columns, pipeline, ", requests/s", Sample::rate, true);
+        addValues(columns, pipeline, ", requests/s", Sample::rate);
         addRatios(columns, pipeline, Sample::rate, Figures::speedUp);
-        addValues(columns, pipeline, ", p99 ms", Sample::p99Millis, false);
         return rows(columns, workloads);
     }
 
     /** Returns the CPU time per request, and LogKV's divided by each peer's. */
     List<List<String>> cpu(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
-        addValues(columns, pipeline, ", CPU us/request", Sample::cpuMicros, true);
+        addValues(columns, pipeline, ", CPU us/request", Sample::cpuMicros);
         addRatios(columns, pipeline, Sample::cpuMicros, Figures::number);
         return rows(columns, workloads);
+    }
+
+    /** Returns the geometric means of LogKV's ratios to each peer, and its worst tests. */
+    List<List<String>> means(int pipeline, List<Workload> workloads) {
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("ratio", "rate, geometric mean", "lowest", "CPU time, geometric mean", "highest"));
+        for (ServerKind peer : peers()) {
+            List<Cell> cells = workloads.stream().map(test -> new Cell(pipeline, test, peer)).toList();
+            var row = new ArrayList<>(List.of("LogKV / " + peer.title()));
+            row.addAll(mean(cells, Sample::rate, Comparator.naturalOrder(), Figures::speedUp));
+            row.addAll(mean(cells, Sample::cpuMicros, Comparator.reverseOrder(), Figures::number));
+            rows.add(row);
+        }
+        return rows;
     }
 
     /** Joins the tables of several pipeline lengths, with the length in a new first column. */
@@ -81,12 +97,11 @@ final class RateTable {
             Map<String, Function<Workload, String>> columns,
             int pipeline,
             String unit,
-            Function<Sample, Double> metric,
-            boolean withRange) {
+            Function<Sample, Double> metric) {
         for (ServerKind server : servers) {
             columns.put(
                     server.title() + unit,
-                    workload -> value(new Cell(pipeline, workload, server), metric, withRange));
+                    workload -> value(new Cell(pipeline, workload, server), metric));
         }
     }
 
@@ -95,32 +110,52 @@ final class RateTable {
             int pipeline,
             Function<Sample, Double> metric,
             Function<Double, String> format) {
-        for (ServerKind peer : servers) {
-            if (peer != ServerKind.LOGKV && servers.contains(ServerKind.LOGKV)) {
-                columns.put(
-                        "LogKV / " + peer.title(),
-                        workload -> ratio(new Cell(pipeline, workload, peer), metric, format));
-            }
+        for (ServerKind peer : peers()) {
+            columns.put(
+                    "LogKV / " + peer.title(),
+                    workload -> ratio(new Cell(pipeline, workload, peer), metric).map(format).orElse("-"));
         }
     }
 
-    private String value(Cell cell, Function<Sample, Double> metric, boolean withRange) {
+    private String value(Cell cell, Function<Sample, Double> metric) {
         List<Double> values = values(cell, metric);
         if (values.isEmpty()) {
             return hasFailed(cell) ? FAILED : "-";
         }
-        double median = Samples.median(values);
-        return withRange ? Figures.spread(median, values) : Figures.number(median);
+        return Figures.spread(Samples.median(values), values);
     }
 
-    private String ratio(
-            Cell peer, Function<Sample, Double> metric, Function<Double, String> format) {
+    /** Returns the geometric mean of the ratios and the worst one, unless one is missing. */
+    private List<String> mean(
+            List<Cell> peers,
+            Function<Sample, Double> metric,
+            Comparator<Double> worstFirst,
+            Function<Double, String> format) {
+        List<Double> ratios = peers.stream().flatMap(peer -> ratio(peer, metric).stream()).toList();
+        if (ratios.size() < peers.size()) {
+            return List.of("-", "-");
+        }
+        double logarithm = ratios.stream().mapToDouble(Math::log).sum() / ratios.size();
+        Double worst = Collections.min(ratios, worstFirst);
+        Workload test = peers.get(ratios.indexOf(worst)).workload();
+        return List.of(format.apply(Math.exp(logarithm)), format.apply(worst) + " (" + test + ")");
+    }
+
+    /** Returns LogKV's median divided by a peer's. A run may be too short to have either. */
+    private Optional<Double> ratio(Cell peer, Function<Sample, Double> metric) {
         List<Double> own =
                 values(new Cell(peer.pipeline(), peer.workload(), ServerKind.LOGKV), metric);
         List<Double> other = values(peer, metric);
-        return own.isEmpty() || other.isEmpty() || Samples.median(other) == 0
-                ? "-"
-                : format.apply(Samples.median(own) / Samples.median(other));
+        return own.isEmpty() || other.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Samples.median(own) / Samples.median(other))
+                        .filter(ratio -> ratio > 0 && Double.isFinite(ratio));
+    }
+
+    private List<ServerKind> peers() {
+        return servers.contains(ServerKind.LOGKV)
+                ? servers.stream().filter(server -> server != ServerKind.LOGKV).toList()
+                : List.of();
     }
 
     private List<Double> values(Cell cell, Function<Sample, Double> metric) {

@@ -13,36 +13,39 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 
 /**
- * Runs redis-benchmark's tests on each server in turn, while the others are suspended. Servers can
- * differ by orders of magnitude, so runs have the same duration rather than the same request count.
- * A run's CPU time includes the background work that follows it.
+ * Runs {@link Workload}s with redis-benchmark on each server in turn, while the others are
+ * suspended. A server is also suspended between its runs, so its background work competes with a
+ * later run and counts as that run's CPU time. The means thus say more than a single test.
  */
 final class Rates extends ServerPart {
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);
 
+    /** A run's CPU time includes this long after its last reply. */
+    private static final Duration TAIL = Duration.ofMillis(100);
+
     private final boolean sync;
 
-    @Option(names = "--servers", paramLabel = "A,B", description = "logkv, redis, kvrocks or all.")
+    @Option(names = "--servers", paramLabel = "A,B", description = ServerKind.CHOICES)
     private String servers;
 
     @Option(
             names = "--tests",
             paramLabel = "A,B",
-            description = "Tests as in redis-benchmark -t, such as set,lrange_100, or all.")
+            description = "Tests such as get,set_ex,lrange_100, or mix, or all.")
     private String tests;
 
     @Option(names = "--pipelines", paramLabel = "N,N", description = "Pipeline lengths.")
-    private String pipelines = "1,16";
+    private String pipelines;
 
     @Option(names = "--clients", paramLabel = "N", description = "Connections.")
     private int clients = 50;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Range of random keys and members.")
+    @Option(names = {"--keys", "--members"}, paramLabel = "N", description = "Range of random keys and members.")
     private int keys = 1_000_000;
 
     @Option(names = "--value-bytes", paramLabel = "N", description = "Size of a value.")
-    private int valueBytes = 3;
+    private int valueBytes = 100;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Measured rounds.")
     private int rounds = 3;
@@ -50,31 +53,38 @@ final class Rates extends ServerPart {
     @Option(names = "--warm-up-rounds", paramLabel = "N", description = "Discarded rounds.")
     private int warmUpRounds = 1;
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Target duration of a run.")
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Target duration of a run; 0 for a length in proportion to --keys.")
     private double seconds;
 
     @Option(
-            names = "--requests",
+            names = {"--requests", "--operations"},
             paramLabel = "N",
             description = "Requests of every run, instead of --seconds; 0 for that.")
     private int fixedRequests;
 
-    /** The request count of each cell's next run. */
+    /** The request count of each cell's next run, if runs have a target duration. */
     private final Map<RateTable.Cell, Integer> counts = new HashMap<>();
 
-    private Rates(boolean sync, String servers, String tests, double seconds) {
+    private record Contender(Server server, RateKeys keys) {}
+
+    private Rates(boolean sync, String servers, String tests, String pipelines, double seconds) {
         this.sync = sync;
         this.servers = servers;
         this.tests = tests;
+        this.pipelines = pipelines;
         this.seconds = seconds;
     }
 
-    static Rates unsynced() {
-        return new Rates(false, "all", "all", 1);
+    static Rates mix() {
+        return new Rates(false, "logkv,valkey", "mix", "16", 0);
+    }
+
+    static Rates leaderboard() {
+        return new Rates(false, "logkv,redis", "zincrby,zrevrank", "1,16", 0);
     }
 
     static Rates synced() {
-        return new Rates(true, "logkv,redis", "set", 3);
+        return new Rates(true, "logkv,redis", "set", "1,16", 3);
     }
 
     @Override
@@ -87,7 +97,7 @@ final class Rates extends ServerPart {
         requireRange("--value-bytes", valueBytes, 1, 65_536);
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--warm-up-rounds", warmUpRounds, 0, 1_000);
-        requireRange("--seconds", seconds, 0.01, 3_600);
+        requireRange("--seconds", seconds, 0, 3_600);
         requireRange("--requests", fixedRequests, 0, RedisBenchmark.REQUESTS_MAX);
     }
 
@@ -95,7 +105,7 @@ final class Rates extends ServerPart {
     void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         RedisBenchmark tool = redisBenchmark(sandbox, clients, keys);
         List<ServerKind> kinds = available(sandbox, ServerKind.parse(servers));
-        var running = new ArrayList<Server>();
+        var running = new ArrayList<Contender>();
         for (ServerKind kind : kinds) {
             running.add(startSuspended(sandbox, kind));
         }
@@ -103,37 +113,43 @@ final class Rates extends ServerPart {
         for (int round = 1 - warmUpRounds; round <= rounds; round++) {
             for (int pipeline : pipelineLengths()) {
                 for (Workload workload : workloads()) {
-                    for (Server server : running) {
-                        var cell = new RateTable.Cell(pipeline, workload, server.kind());
+                    for (Contender contender : running) {
+                        var cell = new RateTable.Cell(pipeline, workload, contender.server().kind());
                         if (!table.hasFailed(cell)) {
-                            measureRound(tool, server, cell, round, table);
+                            measureRound(tool, contender, cell, round, table);
                         }
                     }
                 }
             }
             Collections.rotate(running, 1);
         }
+        for (Contender contender : running) {
+            finish(contender, table);
+        }
         report(table, page);
     }
 
-    private Server startSuspended(Sandbox sandbox, ServerKind kind)
+    private Contender startSuspended(Sandbox sandbox, ServerKind kind)
             throws IOException, InterruptedException {
         progress("starting " + kind.title());
         Server server = server(sandbox, kind, sync, List.of());
+        if (kind.hasAppendOnlyFile()) {
+            // A rewrite would slow whichever test it falls into.
+            server.addArguments("--auto-aof-rewrite-percentage", "0");
+        }
         server.start();
-        if (workloads().contains(Workload.GET)) {
-            try (Connection connection = server.connect()) {
-                new Dataset(valueBytes).load(connection, 0, keys);
-            }
+        var contender = new Contender(server, new RateKeys(keys, valueBytes));
+        try (Connection connection = server.connect()) {
+            contender.keys().load(connection, workloads());
         }
         server.settle(SETTLE_LIMIT);
         server.suspend();
-        return server;
+        return contender;
     }
 
     /** Measures a cell once. Rounds below 1 are the warm-up. */
     private void measureRound(
-            RedisBenchmark tool, Server server, RateTable.Cell cell, int round, RateTable table)
+            RedisBenchmark tool, Contender contender, RateTable.Cell cell, int round, RateTable table)
             throws IOException, InterruptedException {
         String name =
                 String.format(
@@ -144,8 +160,8 @@ final class Rates extends ServerPart {
                         cell.workload(),
                         cell.server().title());
         try {
-            server.resume();
-            RateTable.Sample sample = sample(tool, server, cell, round >= 1);
+            contender.server().resume();
+            RateTable.Sample sample = sample(tool, contender, cell);
             progress(name + ": " + Figures.number(sample.rate()) + "/s");
             if (round >= 1) {
                 table.add(cell, sample);
@@ -155,39 +171,61 @@ final class Rates extends ServerPart {
             table.fail(cell);
             fail(name, e);
         }
-        server.suspend();
+        contender.server().suspend();
     }
 
-    /** Runs a test, with more requests each time, until a run is long enough. */
-    private RateTable.Sample sample(
-            RedisBenchmark tool, Server server, RateTable.Cell cell, boolean measured)
+    /** Runs a test. With a target duration, it repeats it with more requests until that is met. */
+    private RateTable.Sample sample(RedisBenchmark tool, Contender contender, RateTable.Cell cell)
             throws IOException, InterruptedException {
+        Server server = contender.server();
         int pipeline = cell.pipeline();
-        Workload workload = cell.workload();
-        Duration settleLimit = measured ? SETTLE_LIMIT : Duration.ZERO;
+        List<String> test = cell.workload().arguments(contender.keys().value());
         try (Connection connection = server.connect()) {
             while (true) {
-                int requests =
-                        fixedRequests > 0
-                                ? Math.ceilDiv(fixedRequests, pipeline) * pipeline
-                                : counts.getOrDefault(cell, tool.firstRequests(pipeline));
-                if (workload.prepare(connection, requests, valueBytes)) {
-                    server.settle(settleLimit);
-                }
+                int requests = Math.ceilDiv(requests(tool, cell), pipeline) * pipeline;
+                RateKeys.Check check = contender.keys().prepare(connection, cell.workload(), requests);
                 double cpuBefore = server.cpuSeconds();
-                var result = tool.run(server, pipeline, requests, workload.arguments(valueBytes));
-                server.settle(settleLimit);
+                var result = tool.run(server, pipeline, requests, test);
+                Thread.sleep(TAIL);
                 double cpuMicros = (server.cpuSeconds() - cpuBefore) * 1e6 / requests;
-                workload.verify(connection);
+                check.run();
                 counts.put(cell, tool.nextRequests(pipeline, requests, result, seconds));
-                if (fixedRequests > 0 || RedisBenchmark.isLongEnough(requests, result, seconds)) {
-                    return new RateTable.Sample(result.rate(), result.p99Millis(), cpuMicros);
+                if (!isTimed() || RedisBenchmark.isLongEnough(requests, result, seconds)) {
+                    return new RateTable.Sample(result.rate(), cpuMicros);
                 }
             }
         }
     }
 
+    private int requests(RedisBenchmark tool, RateTable.Cell cell) {
+        int least = tool.firstRequests(cell.pipeline());
+        if (isTimed()) {
+            return counts.getOrDefault(cell, least);
+        }
+        return fixedRequests > 0 ? fixedRequests : Math.max(least, cell.workload().requests(keys));
+    }
+
+    private boolean isTimed() {
+        return fixedRequests == 0 && seconds > 0;
+    }
+
+    /** Runs the check that is too long for the time between two runs, and ends the server. */
+    private void finish(Contender contender, RateTable table) throws InterruptedException {
+        Server server = contender.server();
+        try {
+            server.resume();
+            try (Connection connection = server.connect()) {
+                contender.keys().checkCounters(connection);
+            }
+        } catch (IOException e) {
+            pipelineLengths().forEach(n -> table.fail(new RateTable.Cell(n, Workload.INCR, server.kind())));
+            fail("the counters of " + server.kind().title(), e);
+        }
+        server.kill();
+    }
+
     private void report(RateTable table, Markdown page) {
+        String length = fixedRequests > 0 ? fixedRequests + " requests" : "in proportion to the keys";
         page.paragraph(
                 String.format(
                         Locale.ROOT,
@@ -197,15 +235,19 @@ final class Rates extends ServerPart {
                         clients,
                         keys,
                         valueBytes,
-                        fixedRequests > 0 ? fixedRequests + " requests" : "about " + seconds + " s",
+                        isTimed() ? "about " + seconds + " s" : length,
                         rounds));
+        List<List<String>> means = RateTable.join("pipeline", pipelineLengths(), n -> table.means(n, workloads()));
+        if (workloads().size() > 1 && means.size() > 1) {
+            page.table(means);
+        }
         page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.rates(n, workloads())));
         page.paragraph("CPU time of the server:");
         page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.cpu(n, workloads())));
     }
 
     private List<Workload> workloads() {
-        return Names.select("test", tests, List.of(Workload.values()));
+        return Workload.parse(tests);
     }
 
     private List<Integer> pipelineLengths() {

@@ -29,8 +29,13 @@ record RedisBenchmark(Sandbox sandbox, String program, int clients, int keys) {
 
     /** Returns the key that redis-benchmark makes of a random number. */
     static String key(int index) {
+        return name("key:", index);
+    }
+
+    /** Returns what redis-benchmark makes of a prefix and a random number. */
+    static String name(String prefix, int index) {
         String digits = Integer.toString(index);
-        return "key:" + "0".repeat(KEY_DIGITS - digits.length()) + digits;
+        return prefix + "0".repeat(KEY_DIGITS - digits.length()) + digits;
     }
 
     /** Runs one test, given as options or as a command, and returns its result. */

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** The parent of the server benchmarks. */
 @Command(
         name = "server",
-        description = "The Redis-protocol server, beside redis-server and Kvrocks.")
+        description = "The Redis-protocol server, beside Redis, Valkey and Kvrocks.")
 public final class ServerCommand {
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
@@ -18,10 +18,10 @@ public final class ServerCommand {
     /** Returns the command with its parts. */
     public static CommandLine commandLine() {
         var server = new CommandLine(new ServerCommand());
-        add(server, "rates", Rates.unsynced(), "The default tests of redis-benchmark.");
+        add(server, "mix", Rates.mix(), "16 commands in turn, beside Valkey.", "rates");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
         add(server, "queues", new Queues(), "A queue on a list and on a sorted set, over time.");
-        add(server, "leaderboard", new Leaderboard(), "Updates and ranks in a large sorted set.");
+        add(server, "leaderboard", Rates.leaderboard(), "The mix's updates and ranks, beside Redis.");
         add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
         add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
         add(server, "beyond-memory", new BeyondMemory(), "Cold reads beside Kvrocks. Needs root.");
@@ -30,9 +30,9 @@ public final class ServerCommand {
         return server;
     }
 
-    static void add(CommandLine parent, String name, Part part, String description) {
+    static void add(CommandLine parent, String name, Part part, String description, String... aliases) {
         var command = new CommandLine(part);
         command.getCommandSpec().usageMessage().description(description).showDefaultValues(true);
-        parent.addSubcommand(name, command);
+        parent.addSubcommand(name, command, aliases);
     }
 }

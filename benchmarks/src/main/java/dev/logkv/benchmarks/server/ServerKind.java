@@ -8,8 +8,12 @@ import java.util.List;
 public enum ServerKind {
     LOGKV("LogKV"),
     REDIS("Redis"),
+    VALKEY("Valkey"),
     KVROCKS("Kvrocks"),
     ETCD("etcd");
+
+    /** The help of an option that {@link #parse} reads. */
+    static final String CHOICES = "logkv, redis, valkey, kvrocks or all.";
 
     private final String title;
 
@@ -19,11 +23,15 @@ public enum ServerKind {
 
     /** Returns the Redis-protocol servers of a comma-separated list of names. */
     static List<ServerKind> parse(String names) {
-        return Names.select("server", names, List.of(LOGKV, REDIS, KVROCKS));
+        return Names.select("server", names, List.of(LOGKV, REDIS, VALKEY, KVROCKS));
     }
 
     String title() {
         return title;
+    }
+
+    boolean hasAppendOnlyFile() {
+        return this == REDIS || this == VALKEY;
     }
 
     /** Returns the arguments for a server on loopback that syncs before each reply, or not. */
@@ -31,7 +39,7 @@ public enum ServerKind {
         String options =
                 switch (this) {
                     case LOGKV -> sync ? "--sync" : "";
-                    case REDIS ->
+                    case REDIS, VALKEY ->
                             "--appendonly yes --appendfsync " + (sync ? "always" : "everysec");
                     case KVROCKS -> "--rocksdb.write_options.sync " + (sync ? "yes" : "no");
                     case ETCD -> "--log-level warn"; // it always syncs
@@ -45,7 +53,7 @@ public enum ServerKind {
         arguments.add(this == LOGKV ? "serve" : this == ETCD ? "--data-dir" : "--dir");
         arguments.add(directory.toString());
         arguments.addAll(List.of((address + " " + options).split(" ")));
-        if (this == REDIS) {
+        if (hasAppendOnlyFile()) {
             arguments.addAll(List.of("--save", ""));
         }
         return arguments;

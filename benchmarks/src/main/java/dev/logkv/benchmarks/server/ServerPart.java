@@ -10,6 +10,9 @@ abstract class ServerPart extends Part {
     @Option(names = "--redis-server", paramLabel = "PROGRAM", description = "Redis.")
     private String redisServer = "redis-server";
 
+    @Option(names = "--valkey-server", paramLabel = "PROGRAM", description = "Valkey.")
+    private String valkeyServer = "valkey-server";
+
     @Option(names = "--kvrocks", paramLabel = "PROGRAM", description = "Kvrocks.")
     private String kvrocks = "kvrocks";
 
@@ -18,7 +21,12 @@ abstract class ServerPart extends Part {
 
     @Override
     final String peerProgram(ServerKind kind) {
-        return kind == ServerKind.REDIS ? redisServer : kvrocks;
+        return switch (kind) {
+            case REDIS -> redisServer;
+            case VALKEY -> valkeyServer;
+            case KVROCKS -> kvrocks;
+            case LOGKV, ETCD -> throw new IllegalStateException(kind + " is no peer of a server");
+        };
     }
 
     final RedisBenchmark redisBenchmark(Sandbox sandbox, int clients, int keys)

@@ -1,82 +1,66 @@
 package dev.logkv.benchmarks.server;
 
-import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * The default tests of redis-benchmark, in its order. Each test on a collection starts with a new
- * one, so that it does not depend on earlier tests and no pop finds the collection empty.
+ * The tests of the rate benchmarks, in the order in which they run. Each repeats one command, in
+ * which {@code #} stands for a random number below the key count, and {@code $} for a value. The
+ * tests share their keys, so a pop takes what the test before it has added.
  */
 enum Workload {
-    PING_INLINE,
-    PING_MBULK,
-    SET,
-    GET,
-    INCR,
-    LPUSH(Container.LIST),
-    RPUSH(Container.LIST),
-    LPOP(Container.LIST),
-    RPOP(Container.LIST),
-    SADD(Container.SET),
-    HSET(Container.HASH),
-    SPOP(Container.SET),
-    ZADD(Container.SORTED_SET),
-    ZPOPMIN(Container.SORTED_SET),
-    LRANGE_100(Container.LIST),
-    LRANGE_300(Container.LIST),
-    LRANGE_500(Container.LIST),
-    LRANGE_600(Container.LIST),
-    MSET;
+    GET(400, "GET key:#"),
+    MGET(60, "MGET" + " key:#".repeat(10)),
+    SET(300, "SET key:# $"),
+    SET_EX(200, "SET ttl:# $ EX " + RateKeys.EXPIRY_SECONDS),
+    INCR(300, "INCR n:#"),
+    HSET(200, "HSET h f# $"),
+    HGET(300, "HGET h f#"),
+    RPUSH(300, "RPUSH l $"),
+    LPOP(300, "LPOP l"),
+    SADD(200, "SADD s m#"),
+    SPOP(100, "SPOP s"),
+    ZADD(150, "ZADD z # m#"),
+    ZPOPMIN(100, "ZPOPMIN z"),
+    ZINCRBY(100, "ZINCRBY board # m#"),
+    ZREVRANK(100, "ZREVRANK board m#"),
+    XADD(200, "XADD x MAXLEN ~ " + RateKeys.STREAM_ENTRIES + " * f $"),
+    // The other default tests of redis-benchmark.
+    PING_INLINE(400, "-t ping_inline"),
+    PING_MBULK(400, "PING"),
+    LPUSH(300, "LPUSH l $"),
+    RPOP(300, "RPOP l"),
+    LRANGE_100(40, "LRANGE l 0 99"),
+    LRANGE_300(20, "LRANGE l 0 299"),
+    LRANGE_500(10, "LRANGE l 0 499"),
+    LRANGE_600(10, "LRANGE l 0 599"),
+    MSET(40, "MSET" + " key:# $".repeat(10));
 
-    /** The length of the list that LRANGE reads, and the elements that a pop test leaves. */
-    private static final int STANDING_ELEMENTS = 10_000;
+    private final int requestsPerThousandKeys;
+    private final String command;
 
-    private static final String RANGE = "LRANGE_";
-
-    private final @Nullable Container container;
-
-    Workload() {
-        this.container = null;
+    Workload(int requestsPerThousandKeys, String command) {
+        this.requestsPerThousandKeys = requestsPerThousandKeys;
+        this.command = command;
     }
 
-    Workload(Container container) {
-        this.container = container;
+    /** Returns the tests that a comma-separated list, "mix" or "all" selects. */
+    static List<Workload> parse(String names) {
+        List<Workload> all = List.of(values());
+        return names.equals("mix")
+                ? all.subList(0, all.indexOf(XADD) + 1)
+                : Names.select("test", names, all);
     }
 
-    /** Returns the arguments that select the test. */
-    List<String> arguments(int valueBytes) {
-        if (name().startsWith(RANGE)) {
-            // The built-in test fills the list first, which would count as the range's CPU time.
-            int last = Integer.parseInt(name().substring(RANGE.length())) - 1;
-            return List.of("LRANGE", "mylist", "0", Integer.toString(last));
-        }
-        return List.of("-d", Integer.toString(valueBytes), "-t", Names.of(this));
+    /** Returns the length of a run. It grows with the keys, so that the data keeps its shape. */
+    int requests(int keys) {
+        return Math.toIntExact((long) keys * requestsPerThousandKeys / 1_000);
     }
 
-    /** Creates the test's collection; returns false if it has none. */
-    boolean prepare(Connection connection, int requests, int valueBytes) throws IOException {
-        if (container != null) {
-            container.reset(connection, initialElements(requests), "x".repeat(valueBytes));
-        }
-        return container != null;
-    }
-
-    /** Checks that every request of a pop test removed an element. */
-    void verify(Connection connection) throws IOException {
-        if (container != null && pops()) {
-            container.expectSize(connection, STANDING_ELEMENTS);
-        }
-    }
-
-    int initialElements(int requests) {
-        if (pops()) {
-            return STANDING_ELEMENTS + requests;
-        }
-        return name().startsWith(RANGE) ? STANDING_ELEMENTS : 0;
-    }
-
-    private boolean pops() {
-        return name().contains("POP");
+    /** Returns the arguments of redis-benchmark. */
+    List<String> arguments(String value) {
+        return Stream.of(command.split(" ", -1))
+                .map(word -> word.equals("$") ? value : word.replace("#", "__rand_int__"))
+                .toList();
     }
 }

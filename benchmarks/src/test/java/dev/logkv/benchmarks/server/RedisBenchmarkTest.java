@@ -62,12 +62,13 @@ class RedisBenchmarkTest {
     }
 
     @Test
-    void workloads_popsAndRanges_startWithEnoughElements() {
-        assertThat(Workload.ZPOPMIN.initialElements(500)).isEqualTo(10_500);
-        assertThat(Workload.ZADD.initialElements(500)).isZero();
-        assertThat(Workload.LRANGE_600.initialElements(500)).isEqualTo(10_000);
-        assertThat(Workload.LRANGE_600.arguments(3))
-                .containsExactly("LRANGE", "mylist", "0", "599");
+    void mix_onAMillionKeys_hasSixteenCommandsWithTheirCounts() {
+        List<Workload> mix = Workload.parse("mix");
+
+        assertThat(mix).hasSize(16).startsWith(Workload.GET).endsWith(Workload.XADD);
+        assertThat(mix.stream().mapToInt(test -> test.requests(1_000_000)).sum()).isEqualTo(3_310_000);
+        assertThat(Workload.SET_EX.arguments("a b"))
+                .containsExactly("SET", "ttl:__rand_int__", "a b", "EX", "900");
     }
 
     private static RedisBenchmark.Result rate(double rate) {

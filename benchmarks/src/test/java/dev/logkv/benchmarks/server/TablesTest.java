@@ -35,27 +35,42 @@ class TablesTest {
 
     @Test
     void rateTable_severalRounds_showsMediansRangesAndRatios() {
-        table.add(OWN, new RateTable.Sample(900, 9, 4));
-        table.add(OWN, new RateTable.Sample(100, 1, 8));
-        table.add(OWN, new RateTable.Sample(200, 2, 6));
-        table.add(PEER, new RateTable.Sample(400, 3, 2));
+        table.add(OWN, new RateTable.Sample(900, 4));
+        table.add(OWN, new RateTable.Sample(100, 8));
+        table.add(OWN, new RateTable.Sample(200, 6));
+        table.add(PEER, new RateTable.Sample(400, 2));
 
         assertThat(table.rates(1, GET).stream().map(row -> String.join("|", row)))
                 .containsExactly(
-                        "test|LogKV, requests/s|Redis, requests/s|LogKV / Redis|LogKV, p99 ms|Redis, p99 ms",
-                        "GET|200 (100 to 900)|400|**0.50**|2.00|3.00");
+                        "test|LogKV, requests/s|Redis, requests/s|LogKV / Redis",
+                        "GET|200 (100 to 900)|400|**0.50**");
         assertThat(table.cpu(1, GET).getLast())
                 .containsExactly("GET", "6.00 (4.00 to 8.00)", "2.00", "3.00");
     }
 
     @Test
     void rateTable_cellFailedInALaterRound_showsNoFigureOrRatio() {
-        table.add(OWN, new RateTable.Sample(900, 9, 4));
-        table.add(PEER, new RateTable.Sample(400, 3, 2));
+        table.add(OWN, new RateTable.Sample(900, 4));
+        table.add(PEER, new RateTable.Sample(400, 2));
         table.fail(OWN);
 
         assertThat(table.rates(1, GET).getLast())
-                .containsExactly("GET", "FAILED", "400", "-", "FAILED", "3.00");
+                .containsExactly("GET", "FAILED", "400", "-");
+    }
+
+    @Test
+    void rateTable_severalTests_showsGeometricMeansAndTheWorstUnlessOneFailed() {
+        List<Workload> tests = List.of(Workload.GET, Workload.SET);
+        table.add(OWN, new RateTable.Sample(200, 8));
+        table.add(PEER, new RateTable.Sample(100, 1));
+        table.add(new RateTable.Cell(1, Workload.SET, ServerKind.LOGKV), new RateTable.Sample(100, 2));
+        table.add(new RateTable.Cell(1, Workload.SET, ServerKind.REDIS), new RateTable.Sample(800, 1));
+
+        assertThat(table.means(1, tests).getLast())
+                .containsExactly("LogKV / Redis", "**0.50**", "**0.13** (SET)", "4.00", "8.00 (GET)");
+
+        table.fail(OWN);
+        assertThat(table.means(1, tests).getLast()).endsWith("-", "-", "-", "-");
     }
 
     @Test
