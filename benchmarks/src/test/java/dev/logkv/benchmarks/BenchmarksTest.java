@@ -145,6 +145,8 @@ class BenchmarksTest {
         "server rates --tests none, 2, unknown test none",
         "server mix --value-bytes 0, 2, --value-bytes is 0",
         "server leaderboard --operations 5 --members 0, 2, --keys is 0",
+        "server latency --seconds 19, 2, --seconds is 19",
+        "cluster latency --rate 0, 2, --rate is 0",
         "server synced --pipelines 0, 2, --pipelines is 0",
         "server queues --servers none, 2, unknown server none",
         "cluster rates --in-flight 9999 --connections 1, 2, --in-flight is 9",

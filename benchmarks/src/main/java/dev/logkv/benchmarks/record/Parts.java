@@ -23,6 +23,9 @@ final class Parts {
 
     private static final String RATES_TRIAL = "--keys 1000 --rounds 1 --warm-up-rounds 0";
 
+    private static final String LATENCY_TRIAL =
+            "--rate 200 --seconds 2 --window 1 --rounds 1 --warm-up 0.5";
+
     static final List<Part> ALL =
             List.of(
                     new Part(
@@ -155,6 +158,18 @@ final class Parts {
                             Background work counts for the test during which it runs, so the
                             means say more than a single row."""),
                     new Part(
+                            "server-latency",
+                            "Server: latency",
+                            380,
+                            List.of(LAUNCHER, REDIS),
+                            "server latency",
+                            LATENCY_TRIAL,
+                            """
+                            A warm client sends `GET` and `SET` at a fixed rate, from the
+                            moment that a new, empty server answers. A latency counts from the
+                            time at which the request was due, so a pause is charged to every
+                            request that it delays. Both servers fsync once a second."""),
+                    new Part(
                             "server-synced",
                             "Server: synced writes",
                             55,
@@ -208,6 +223,18 @@ final class Parts {
                             acknowledge a write, and reads are linearizable. Three JVMs on two
                             cores need the long warm-up. Until then, a single client's writes
                             are several times slower."""),
+                    new Part(
+                            "cluster-latency",
+                            "Cluster: latency",
+                            250,
+                            List.of(LAUNCHER),
+                            "cluster latency",
+                            LATENCY_TRIAL,
+                            """
+                            The client of the server's latency, on three new nodes with one
+                            shard. After the run, the leader is told to hand over to a node
+                            that has only followed. That period begins with the first request
+                            that is redirected, and so includes the handover's pause."""),
                     new Part(
                             "cluster-failover",
                             "Cluster: failover",

@@ -8,7 +8,6 @@ import picocli.CommandLine.Option;
 abstract class ClusterPart extends Part {
 
     static final int REPLICAS = 3;
-    static final double MEBIBYTE = 1 << 20;
 
     private static final String JAVA_OPTIONS = "LOGKV_JAVA_OPTIONS";
 
@@ -27,8 +26,7 @@ abstract class ClusterPart extends Part {
     }
 
     /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
-    final LocalCluster found(Sandbox sandbox, int shards)
-            throws IOException, InterruptedException {
+    final LocalCluster found(Sandbox sandbox, int shards) throws IOException, InterruptedException {
         progress("starting LogKV; shards: " + shards);
         String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + nodeOptions;
         var cluster =

@@ -66,12 +66,16 @@ record ClusterStatus(String text) {
                 lines("shard").stream().filter(line -> line.number("last_slot") < slot).count();
     }
 
+    /** Returns the id of the node that replied. */
+    String self() {
+        return lines("cluster").getFirst().get("self");
+    }
+
     /** Returns the applied index of each replica of the node that replied, by shard. */
     Map<Integer, Long> applied() {
-        String self = lines("cluster").getFirst().get("self");
         var applied = new TreeMap<Integer, Long>();
         for (Line copy : lines("copy")) {
-            if (copy.get("member").equals(self)) {
+            if (copy.get("member").equals(self())) {
                 applied.put((int) copy.number("shard"), copy.number("applied"));
             }
         }

@@ -61,7 +61,15 @@ enum Container {
         long size = size(connection);
         if (size < min || size > max) {
             throw new IOException(
-                    sizeCommand + " " + key + " returned " + size + "; expected " + min + " to " + max);
+                    sizeCommand
+                            + " "
+                            + key
+                            + " returned "
+                            + size
+                            + "; expected "
+                            + min
+                            + " to "
+                            + max);
         }
     }
 

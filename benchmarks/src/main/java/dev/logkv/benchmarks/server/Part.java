@@ -22,6 +22,8 @@ import picocli.CommandLine.Spec;
 /** What the benchmarks of servers share: options, the sandbox, the report and the exit code. */
 public abstract class Part implements Callable<Integer> {
 
+    static final double MEBIBYTE = 1 << 20;
+
     /** The first call of the launcher in a checkout builds it. */
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 

@@ -61,9 +61,13 @@ final class RateKeys {
             case GET, MGET, SET, MSET -> () -> checkStrings(connection);
             case SET_EX -> () -> checkExpiries(connection);
             case INCR -> () -> increments += requests;
-            case HSET -> both(adds(connection, Container.HASH, requests), () -> checkFields(connection));
+            case HSET ->
+                    both(adds(connection, Container.HASH, requests), () -> checkFields(connection));
             case HGET -> () -> checkFields(connection);
-            case LPUSH, RPUSH -> both(changes(connection, Container.LIST, requests), () -> checkEnds(connection));
+            case LPUSH, RPUSH ->
+                    both(
+                            changes(connection, Container.LIST, requests),
+                            () -> checkEnds(connection));
             case LPOP, RPOP -> changes(connection, Container.LIST, -requests);
             case SADD -> adds(connection, Container.SET, requests);
             case SPOP -> changes(connection, Container.SET, -requests);

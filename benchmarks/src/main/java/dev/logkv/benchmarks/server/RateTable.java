@@ -68,9 +68,16 @@ final class RateTable {
     /** Returns the geometric means of LogKV's ratios to each peer, and its worst tests. */
     List<List<String>> means(int pipeline, List<Workload> workloads) {
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("ratio", "rate, geometric mean", "lowest", "CPU time, geometric mean", "highest"));
+        rows.add(
+                List.of(
+                        "ratio",
+                        "rate, geometric mean",
+                        "lowest",
+                        "CPU time, geometric mean",
+                        "highest"));
         for (ServerKind peer : peers()) {
-            List<Cell> cells = workloads.stream().map(test -> new Cell(pipeline, test, peer)).toList();
+            List<Cell> cells =
+                    workloads.stream().map(test -> new Cell(pipeline, test, peer)).toList();
             var row = new ArrayList<>(List.of("LogKV / " + peer.title()));
             row.addAll(mean(cells, Sample::rate, Comparator.naturalOrder(), Figures::speedUp));
             row.addAll(mean(cells, Sample::cpuMicros, Comparator.reverseOrder(), Figures::number));
@@ -113,7 +120,10 @@ final class RateTable {
         for (ServerKind peer : peers()) {
             columns.put(
                     "LogKV / " + peer.title(),
-                    workload -> ratio(new Cell(pipeline, workload, peer), metric).map(format).orElse("-"));
+                    workload ->
+                            ratio(new Cell(pipeline, workload, peer), metric)
+                                    .map(format)
+                                    .orElse("-"));
         }
     }
 

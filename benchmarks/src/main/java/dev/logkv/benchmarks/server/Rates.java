@@ -41,7 +41,10 @@ final class Rates extends ServerPart {
     @Option(names = "--clients", paramLabel = "N", description = "Connections.")
     private int clients = 50;
 
-    @Option(names = {"--keys", "--members"}, paramLabel = "N", description = "Range of random keys and members.")
+    @Option(
+            names = {"--keys", "--members"},
+            paramLabel = "N",
+            description = "Range of random keys and members.")
     private int keys = 1_000_000;
 
     @Option(names = "--value-bytes", paramLabel = "N", description = "Size of a value.")
@@ -53,7 +56,10 @@ final class Rates extends ServerPart {
     @Option(names = "--warm-up-rounds", paramLabel = "N", description = "Discarded rounds.")
     private int warmUpRounds = 1;
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Target duration of a run; 0 for a length in proportion to --keys.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "SECONDS",
+            description = "Target duration of a run; 0 for a length in proportion to --keys.")
     private double seconds;
 
     @Option(
@@ -114,7 +120,8 @@ final class Rates extends ServerPart {
             for (int pipeline : pipelineLengths()) {
                 for (Workload workload : workloads()) {
                     for (Contender contender : running) {
-                        var cell = new RateTable.Cell(pipeline, workload, contender.server().kind());
+                        var cell =
+                                new RateTable.Cell(pipeline, workload, contender.server().kind());
                         if (!table.hasFailed(cell)) {
                             measureRound(tool, contender, cell, round, table);
                         }
@@ -149,7 +156,11 @@ final class Rates extends ServerPart {
 
     /** Measures a cell once. Rounds below 1 are the warm-up. */
     private void measureRound(
-            RedisBenchmark tool, Contender contender, RateTable.Cell cell, int round, RateTable table)
+            RedisBenchmark tool,
+            Contender contender,
+            RateTable.Cell cell,
+            int round,
+            RateTable table)
             throws IOException, InterruptedException {
         String name =
                 String.format(
@@ -183,7 +194,8 @@ final class Rates extends ServerPart {
         try (Connection connection = server.connect()) {
             while (true) {
                 int requests = Math.ceilDiv(requests(tool, cell), pipeline) * pipeline;
-                RateKeys.Check check = contender.keys().prepare(connection, cell.workload(), requests);
+                RateKeys.Check check =
+                        contender.keys().prepare(connection, cell.workload(), requests);
                 double cpuBefore = server.cpuSeconds();
                 var result = tool.run(server, pipeline, requests, test);
                 Thread.sleep(TAIL);
@@ -218,14 +230,16 @@ final class Rates extends ServerPart {
                 contender.keys().checkCounters(connection);
             }
         } catch (IOException e) {
-            pipelineLengths().forEach(n -> table.fail(new RateTable.Cell(n, Workload.INCR, server.kind())));
+            pipelineLengths()
+                    .forEach(n -> table.fail(new RateTable.Cell(n, Workload.INCR, server.kind())));
             fail("the counters of " + server.kind().title(), e);
         }
         server.kill();
     }
 
     private void report(RateTable table, Markdown page) {
-        String length = fixedRequests > 0 ? fixedRequests + " requests" : "in proportion to the keys";
+        String length =
+                fixedRequests > 0 ? fixedRequests + " requests" : "in proportion to the keys";
         page.paragraph(
                 String.format(
                         Locale.ROOT,
@@ -237,7 +251,8 @@ final class Rates extends ServerPart {
                         valueBytes,
                         isTimed() ? "about " + seconds + " s" : length,
                         rounds));
-        List<List<String>> means = RateTable.join("pipeline", pipelineLengths(), n -> table.means(n, workloads()));
+        List<List<String>> means =
+                RateTable.join("pipeline", pipelineLengths(), n -> table.means(n, workloads()));
         if (workloads().size() > 1 && means.size() > 1) {
             page.table(means);
         }

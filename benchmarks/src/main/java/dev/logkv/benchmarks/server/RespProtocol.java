@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** SET and GET in RESP2. */
+/** SET and GET in RESP2. Encoding a request allocates nothing. */
 final class RespProtocol implements Protocol {
 
     private static final byte[] SET = ascii("*3\r\n$3\r\nSET\r\n");
@@ -33,38 +33,51 @@ final class RespProtocol implements Protocol {
 
     @Override
     public void receive(ByteBuffer in, Replies replies) throws IOException {
-        while (true) {
+        for (int end; (end = replyEnd(in)) >= 0; ) {
             int start = in.position();
-            int next = start;
-            do {
-                if (next == in.limit()) {
-                    return;
-                }
-            } while (in.get(next++) != '\n');
-            var line = new byte[next - start - END.length];
-            in.get(start, line);
-            if (line[0] == '$' && line[1] != '-') {
-                next += END.length + Integer.parseInt(text(line).substring(1));
-            } else if (line[0] != '+') {
-                throw new IOException("unexpected reply: " + text(line));
+            ByteBuffer reply = in.slice(start, end - start - END.length);
+            if (reply.get(0) != '+' && (reply.get(0) != '$' || reply.get(1) == '-')) {
+                throw new IOException(
+                        "unexpected reply: " + StandardCharsets.US_ASCII.decode(reply));
             }
-            if (next > in.limit()) {
-                return;
-            }
-            in.position(next);
-            replies.accept(received++, in.slice(start, next - start - END.length));
+            in.position(end);
+            replies.accept(received++, reply);
         }
     }
 
-    private void putBulk(byte[] bytes) {
-        out.put(ascii("$" + bytes.length)).put(END).put(bytes).put(END);
+    /** Returns the end of the line or bulk string at the position; -1 if it is incomplete. */
+    static int replyEnd(ByteBuffer in) {
+        int start = in.position();
+        int end = start;
+        do {
+            if (end == in.limit()) {
+                return -1;
+            }
+        } while (in.get(end++) != '\n');
+        if (in.get(start) != '$' || in.get(start + 1) == '-') {
+            return end;
+        }
+        int length = 0;
+        for (int at = start + 1; at < end - END.length; at++) {
+            length = 10 * length + in.get(at) - '0';
+        }
+        end += length + END.length;
+        return end <= in.limit() ? end : -1;
     }
 
-    private static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.US_ASCII);
+    private void putBulk(byte[] bytes) {
+        putDigits(out.put((byte) '$'), bytes.length);
+        out.put(END).put(bytes).put(END);
+    }
+
+    private static void putDigits(ByteBuffer out, int number) {
+        if (number >= 10) {
+            putDigits(out, number / 10);
+        }
+        out.put((byte) ('0' + number % 10));
     }
 }

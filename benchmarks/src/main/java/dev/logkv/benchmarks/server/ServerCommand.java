@@ -19,9 +19,14 @@ public final class ServerCommand {
     public static CommandLine commandLine() {
         var server = new CommandLine(new ServerCommand());
         add(server, "mix", Rates.mix(), "16 commands in turn, beside Valkey.", "rates");
+        add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
         add(server, "queues", new Queues(), "A queue on a list and on a sorted set, over time.");
-        add(server, "leaderboard", Rates.leaderboard(), "The mix's updates and ranks, beside Redis.");
+        add(
+                server,
+                "leaderboard",
+                Rates.leaderboard(),
+                "The mix's updates and ranks, beside Redis.");
         add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
         add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
         add(server, "beyond-memory", new BeyondMemory(), "Cold reads beside Kvrocks. Needs root.");
@@ -30,7 +35,8 @@ public final class ServerCommand {
         return server;
     }
 
-    static void add(CommandLine parent, String name, Part part, String description, String... aliases) {
+    static void add(
+            CommandLine parent, String name, Part part, String description, String... aliases) {
         var command = new CommandLine(part);
         command.getCommandSpec().usageMessage().description(description).showDefaultValues(true);
         parent.addSubcommand(name, command, aliases);

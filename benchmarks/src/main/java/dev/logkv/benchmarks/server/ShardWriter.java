@@ -97,8 +97,7 @@ final class ShardWriter implements Closeable {
         }
     }
 
-    private boolean writeUntilStopped()
-            throws IOException, InterruptedException {
+    private boolean writeUntilStopped() throws IOException, InterruptedException {
         for (boolean isLast = false; !isLast; Thread.sleep(WRITE_PAUSE)) {
             isLast = isStopping;
             long began = System.nanoTime();

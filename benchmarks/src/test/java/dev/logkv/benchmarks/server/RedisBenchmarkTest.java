@@ -66,7 +66,8 @@ class RedisBenchmarkTest {
         List<Workload> mix = Workload.parse("mix");
 
         assertThat(mix).hasSize(16).startsWith(Workload.GET).endsWith(Workload.XADD);
-        assertThat(mix.stream().mapToInt(test -> test.requests(1_000_000)).sum()).isEqualTo(3_310_000);
+        assertThat(mix.stream().mapToInt(test -> test.requests(1_000_000)).sum())
+                .isEqualTo(3_310_000);
         assertThat(Workload.SET_EX.arguments("a b"))
                 .containsExactly("SET", "ttl:__rand_int__", "a b", "EX", "900");
     }
