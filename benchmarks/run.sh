@@ -2,6 +2,8 @@
 # Builds and starts the benchmark command. Needs Linux. See benchmarks/run.sh --help and docs/benchmarks.md.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+. .ci/tools.sh
 JAVA_HOME=$(sh .mvn/find-jdk25.sh)
 export JAVA_HOME
 
@@ -40,6 +42,14 @@ if [ "${1:-}" = speed ]; then
     # shellcheck source=/dev/null
     . benchmarks/speed.sh
     speed "$@"
+fi
+
+# These two names stand for the test suites that grow a cluster, and copy a replica, under load.
+if [ "${1:-}" = cluster ] && [[ ${2:-} =~ ^(growth|catchup)$ ]]; then
+    suite=${2/catchup/copy}
+    echo "benchmarks: cluster $2 runs ./dev suite $suite, and ignores its options" >&2
+    [[ " $* " != *" --help "* ]] || exit 0
+    exec ./dev suite "$suite"
 fi
 
 if [ "${1:-}" = micro ]; then
