@@ -207,7 +207,9 @@ public final class ReadPath {
      * keys.
      */
     public List<byte @Nullable []> getAll(int bucket, List<byte[]> keys, long sequence) {
-        List<byte @Nullable []> values = new ArrayList<>(Collections.nCopies(keys.size(), null));
+        List<byte @Nullable []> values =
+                new ArrayList<byte @Nullable []>(
+                        Collections.<byte @Nullable []>nCopies(keys.size(), null));
         findAll(
                 bucket,
                 keys,

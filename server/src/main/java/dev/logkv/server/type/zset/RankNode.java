@@ -121,7 +121,8 @@ final class RankNode {
     /** Returns the node with a changed link, or without the link if its count is 0. */
     byte[] with(long newCount, long newChild) {
         if (newCount == 0) {
-            return splice(linkOffset, 0).array();
+            ByteBuffer without = splice(linkOffset, 0);
+            return without.array();
         }
         ByteBuffer node = splice(countOffset, Varints.length(newCount) + Varints.length(newChild));
         Varints.put(node, newCount);
