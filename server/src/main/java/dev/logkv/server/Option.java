@@ -79,8 +79,7 @@ final class Option<T> {
             integer("ioThreads", 1, SocketThreads.COUNT_MAX)
                     .orElse(SocketThreads.defaultCount(CORES));
     static final Option<Integer> SHARD_THREADS =
-            integer("shardThreads", 0, ShardThreads.COUNT_MAX)
-                    .orElse(ShardThreads.defaultCount(CORES));
+            integer("shardThreads", 0, ShardThreads.COUNT_MAX).orElse(0);
     static final Option<Long> MEMORY_BYTES =
             bytes("memoryBytes", 4 << 20, Long.MAX_VALUE).orElse(Runtime.getRuntime().maxMemory());
     static final Option<Long> ROUND_NANOS_MAX = of(TimeUnit.MILLISECONDS.toNanos(10));

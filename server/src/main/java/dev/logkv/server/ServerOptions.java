@@ -268,8 +268,7 @@ public final class ServerOptions {
         /**
          * Sets the number of threads on which a node runs the commands of different shards in
          * parallel, at most 128. With 0, one thread runs all commands, as it always does on a
-         * standalone server and with one shard. The default is the number of cores, at most 8, and
-         * 0 with one core.
+         * standalone server and with one shard. The default is 0.
          */
         public Builder shardThreads(int threads) {
             return set(Option.SHARD_THREADS, threads);

@@ -86,7 +86,7 @@ enum ServeOption {
             "Threads for sockets and TLS, including the one that runs commands, as in Redis. Default: 1 up to four cores, otherwise half the cores, at most 8."),
     SHARD_THREADS(
             integer("N").sets(() -> ServerOptions.Builder::shardThreads),
-            "Threads that run the commands of a node's shards in parallel; 0 for none. Default: the number of cores, at most 8, and 0 with one core."),
+            "Threads that run the commands of a node's shards in parallel, which helps with slow scripts and commands. Default: 0, for none."),
     WARM_UP(
             toggle().with(option -> option.negatable(true)),
             "Before serving, run requests on a scratch store in the temporary directory for up to three seconds, so that the first clients meet compiled code. Default: yes."),

@@ -13,9 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ShardThreads {
     public static final int COUNT_MAX = 128;
 
-    /** The one event loop, which admits all requests, is unlikely to keep more busy. */
-    private static final int DEFAULT_COUNT_MAX = 8;
-
     /** What the {@link dev.logkv.server.spi.Interpreter} expects. */
     private static final long STACK_BYTES = 8 << 20;
 
@@ -40,10 +37,6 @@ public final class ShardThreads {
                                 .daemon()
                                 .stackSize(STACK_BYTES)
                                 .factory());
-    }
-
-    public static int defaultCount(int cores) {
-        return cores == 1 ? 0 : Math.min(cores, DEFAULT_COUNT_MAX);
     }
 
     /** Waits for the running work, and ends the threads. */

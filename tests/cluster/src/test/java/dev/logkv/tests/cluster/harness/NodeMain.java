@@ -59,7 +59,7 @@ public final class NodeMain {
     }
 
     private static void serve(String[] arguments) {
-        ServerOptions.Builder options = ServerOptions.builder();
+        ServerOptions.Builder options = ServerOptions.builder().shardThreads(2);
         options.clock(() -> Instant.now().plusMillis(clockOffsetMillis));
         for (int i = 1; i < arguments.length; i++) {
             String[] setting = arguments[i].split("=", 2);
