@@ -43,7 +43,7 @@ class ServeTest {
     private Process process;
     private BufferedReader log;
     private List<String> jvmOptions = List.of();
-    private String warmsUp = "no";
+    private List<String> command = List.of("serve", "--no-warm-up");
 
     @AfterEach
     void kill() {
@@ -107,7 +107,7 @@ class ServeTest {
     void warmUp_leavesNoTrace() throws Exception {
         Path scratch = Files.createDirectory(temp.resolve("scratch"));
         jvmOptions = List.of("-Djava.io.tmpdir=" + scratch);
-        warmsUp = "";
+        command = List.of("serve");
         start(temp.resolve("store"), "--port", 0);
 
         List<String> lines = logUntilReady();
@@ -124,7 +124,7 @@ class ServeTest {
     @Test
     void warmUp_withoutATemporaryDirectory_onlySaysSo() throws Exception {
         jvmOptions = List.of("-Djava.io.tmpdir=" + temp.resolve("missing"));
-        warmsUp = "";
+        command = List.of("serve");
         start(temp.resolve("store"), "--port", 0);
 
         assertThat(logUntilReady()).anyMatch(line -> line.contains("the warm-up has ended early"));
@@ -214,7 +214,7 @@ class ServeTest {
 
     private void start(Object... arguments) throws IOException {
         String[] words =
-                Stream.concat(Stream.of("serve"), Stream.of(arguments).map(String::valueOf))
+                Stream.concat(command.stream(), Stream.of(arguments).map(String::valueOf))
                         .toArray(String[]::new);
         var builder =
                 new ProcessBuilder(
@@ -223,7 +223,6 @@ class ServeTest {
                                 Main.class,
                                 jvmOptions,
                                 words));
-        builder.environment().put("LOGKV_WARM_UP", warmsUp);
         builder.environment().remove(PasswordSource.VARIABLE);
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         process = builder.redirectErrorStream(true).start();
