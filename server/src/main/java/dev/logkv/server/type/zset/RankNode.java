@@ -119,10 +119,10 @@ final class RankNode {
     }
 
     /** Returns the node with a changed link, or without the link if its count is 0. */
+    @SuppressWarnings("ByteBufferBackingArray") // splice creates an array of the exact size
     byte[] with(long newCount, long newChild) {
         if (newCount == 0) {
-            ByteBuffer without = splice(linkOffset, 0);
-            return without.array();
+            return splice(linkOffset, 0).array();
         }
         ByteBuffer node = splice(countOffset, Varints.length(newCount) + Varints.length(newChild));
         Varints.put(node, newCount);
