@@ -87,7 +87,7 @@ expect "no warning from the JVM or a library" "none" \
 
 if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/null 2>&1; then
     installed=yes
-    dpkg --install "$root"/distribution/target/*.deb >/dev/null
+    JAVA_HOME=$JAVA_HOME dpkg --install "$root"/distribution/target/*.deb >/dev/null
     # Use an account without a home directory or write access to the installation.
     chmod 755 "$work"
     mkdir -m 777 "$work/everybody's"
@@ -96,6 +96,8 @@ if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/nul
         env -i PATH=/usr/bin:/bin HOME=/nonexistent "JAVA_HOME=$JAVA_HOME")
     "${command[@]}" logkv put data btc 4411.99
     expect "package, as a user without a home" "4411.99" "${command[@]}" logkv get data btc
+    expect "package, the server's cache" "dev.logkv.cli.Main source: shared objects file" \
+        "${command[@]}" LOGKV_JAVA_OPTIONS=-Xlog:class+load logkv serve --help
     expect "completion" "checkpoint" bash -c \
         '. /usr/share/bash-completion/completions/logkv; COMP_WORDS=(logkv che); COMP_CWORD=1
         _complete_logkv; echo "${COMPREPLY[@]}"'
@@ -109,6 +111,12 @@ if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/nul
     else
         echo "skipped: man page: needs man"
     fi
+    expect "package, a cache that cannot be made" "exit code 0" \
+        sh -c 'chmod -x /usr/share/logkv/bin/logkv && dpkg-trigger --by-package=logkv --no-await /usr/lib/jvm &&
+            dpkg --triggers-only logkv && [ ! -e /usr/share/logkv/launcher/serve.aot ]; echo "exit code $?"'
+    touch /usr/share/logkv/launcher/serve.aot
+    expect "package, removal" "nothing is left" \
+        sh -c 'dpkg --remove logkv && [ ! -e /usr/share/logkv ] && echo "nothing is left"'
 else
     echo "skipped: Debian package: needs root and dpkg, and logkv must not be installed"
 fi

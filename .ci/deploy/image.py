@@ -33,6 +33,11 @@ def no_start_without_a_password():
     refused("connect", *health)
 
 
+def servers_use_the_cache():
+    command, _ = commands(LOGKV_JAVA_OPTIONS="-Xlog:class+load")
+    expect("dev.logkv.cli.Main source: shared objects file", run(*command, "--help"))
+
+
 def compose_service_as_a_normal_user():
     config = ["docker-compose", "-f", CHECKOUT / "deploy/compose.yaml", "config", "--format=json"]
     refused("choose a password", *config)
@@ -70,5 +75,5 @@ def any_user_id_and_ipv6():
     assert stop(server) == 0
 
 
-main(prepare, no_start_without_a_password, compose_service_as_a_normal_user,
+main(prepare, no_start_without_a_password, servers_use_the_cache, compose_service_as_a_normal_user,
      restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6)
