@@ -376,6 +376,14 @@ public interface LogKV extends Bucket, AutoCloseable {
     Snapshot snapshot();
 
     /**
+     * Returns whether this store was opened with {@link #openReadOnly(Path)}. Whether a failure has
+     * made a store read-only is in {@link Stats#readOnlyReason}.
+     */
+    default boolean isOpenedReadOnly() {
+        return false;
+    }
+
+    /**
      * Catches up with the writer, if this store was opened with {@link #openReadOnly(Path)}. Open
      * cursors, snapshots and transactions are not affected. Does nothing on a writable store, which
      * is always current.

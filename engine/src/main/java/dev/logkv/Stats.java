@@ -33,7 +33,8 @@ import java.util.Optional;
  *     open
  * @param tree the metrics of the LSM tree
  * @param tasks the background tasks
- * @param readOnlyReason a human-readable reason why the store is read-only; empty if it is writable
+ * @param readOnlyReason a human-readable reason why a failure has made the store read-only; empty
+ *     if none has
  * @param corruptFiles the tables and value segments in which a read or a compaction has found
  *     corruption; {@link LogKV#compact} checks all files
  * @param refusedWrites the number of writes and bulk loads that failed because of a full disk or

@@ -413,7 +413,10 @@ public final class LogKVServer implements AutoCloseable {
                 compactions.cancel();
                 release();
             }
-            if (store != null && !ownsStore && store.stats().readOnlyReason().isEmpty()) {
+            if (store != null
+                    && !ownsStore
+                    && !store.isOpenedReadOnly()
+                    && store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
             }
         } catch (RuntimeException | Error e) {

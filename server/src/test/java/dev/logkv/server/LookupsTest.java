@@ -7,6 +7,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.testing.RespClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -93,18 +95,22 @@ class LookupsTest {
         assertThat(client.run("GET a")).isEqualTo("1");
     }
 
-    /** The second server is in the position of one whose read-only store is refreshed. */
     @Test
-    void swapByAnotherWriter_isSeenByAServerThatOnlyReads() {
-        List.of("SET a 0", "SELECT 1", "SET a 1").forEach(client::run);
+    void readOnlyStore_isServedAsOfItsLastRefresh_untilTheServerCloses(@TempDir Path directory) {
         ServerOptions options = ServerOptions.builder().port(0).build();
-        try (LogKVServer second = LogKVServer.start(store, options);
-                var reader = new RespClient(second.address())) {
-            assertThat(reader.run("GET a")).isEqualTo("0");
+        try (LogKVServer first = LogKVServer.start(directory, options);
+                var writer = new RespClient(first.address())) {
+            List.of("SET a 0", "SELECT 1", "SET a 1").forEach(writer::run);
+            try (LogKV readOnly = LogKV.openReadOnly(directory);
+                    LogKVServer second = LogKVServer.start(readOnly, options);
+                    var reader = new RespClient(second.address())) {
+                writer.run("SWAPDB 0 1");
+                assertThat(reader.run("GET a")).isEqualTo("0");
 
-            client.run("SWAPDB 0 1");
+                readOnly.refresh();
 
-            assertThat(reader.run("GET a")).isEqualTo("1");
+                assertThat(reader.run("GET a")).isEqualTo("1");
+            }
         }
     }
 

@@ -208,6 +208,11 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
+    public boolean isOpenedReadOnly() {
+        return parts.health().isForReading();
+    }
+
+    @Override
     public void refresh() {
         checkOpen();
         StoreReader refreshed = reader;
