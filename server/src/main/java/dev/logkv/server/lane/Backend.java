@@ -32,6 +32,11 @@ public interface Backend {
         return store() != null;
     }
 
+    /** Returns whether only this lane's rounds change the store: no replication and no refresh. */
+    default boolean isOnlyWriter() {
+        return false;
+    }
+
     /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
     default Committer committer() {
         return NoData.COMMITTER;

@@ -14,6 +14,11 @@ import dev.logkv.server.storage.Overlay;
  */
 public record LocalBackend(LogKV store, Committer committer) implements Backend {
 
+    @Override
+    public boolean isOnlyWriter() {
+        return !store.isOpenedReadOnly();
+    }
+
     /** Only the threads of a cluster have interpreters. */
     @Override
     public boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {

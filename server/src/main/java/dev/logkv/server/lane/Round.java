@@ -26,9 +26,6 @@ final class Round {
     private boolean hasEffects;
     private long heldBytes;
 
-    /** Until then, the store may be a read-only one, which a refresh changes. */
-    private boolean hasCommittedWrites;
-
     /**
      * Creates it.
      *
@@ -73,7 +70,7 @@ final class Round {
     void begin() {
         dispatcher.beginRound();
         keyspace.beginRound(backend.beginRound(work.clock().read(startNanos), this::distrust));
-        if (keyspace.isClustered() || !hasCommittedWrites) {
+        if (!backend.isOnlyWriter()) {
             keyspace.forgetStored();
         }
         keyspace.follow(backend.topology());
@@ -140,7 +137,6 @@ final class Round {
     /** Sends the replies. If the commit has failed, those that depend on it become errors. */
     void reply(@Nullable Throwable failure) {
         work.statistics().add(Counter.FAILED_COMMITS, failure == null ? 0 : 1);
-        hasCommittedWrites |= hasEffects && failure == null;
         roundTimer.endCommit(hasEffects, keyspace.now());
         work.outbox().send(failure == null ? null : backend.errorsOf(failure, work.failures()));
     }
