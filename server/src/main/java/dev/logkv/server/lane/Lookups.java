@@ -12,7 +12,6 @@ import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.StoredRead;
 import java.io.Serial;
@@ -168,13 +167,8 @@ final class Lookups {
     }
 
     private boolean plan(Client client, byte[][] arguments) {
-        try {
-            Command command = commands.find(arguments);
-            CommandTable.checkArity(command, arguments);
-            return plan(client, command, arguments);
-        } catch (CommandException _) {
-            return true; // its admission will refuse it
-        }
+        Command command = commands.findIfValid(arguments);
+        return command == null || plan(client, command, arguments);
     }
 
     /** Returns whether the client's next request should be planned too. */

@@ -85,11 +85,8 @@ final class Prefetch {
     }
 
     private boolean addRequest(byte[][] arguments) {
-        Command command;
-        try {
-            command = commands.find(arguments);
-            CommandTable.checkArity(command, arguments);
-        } catch (CommandException _) {
+        Command command = commands.findIfValid(arguments);
+        if (command == null) {
             return true; // its admission will refuse it
         }
         addCommand(command, arguments);
