@@ -2,6 +2,7 @@ package dev.logkv.cli.demo;
 
 import dev.logkv.cli.cluster.ClusterStatus;
 import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.FreePorts;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.server.client.BlockingClient;
@@ -12,11 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +65,7 @@ final class LocalCluster implements AutoCloseable {
 
     private ClusterStatus startNodes() throws IOException {
         Files.createDirectories(directory);
-        Queue<Integer> ports = freePorts(2 * Diagnosis.REPLICAS);
+        Queue<Integer> ports = FreePorts.find(InetAddress.ofLiteral(HOST), 2 * Diagnosis.REPLICAS);
         Endpoint founder = startNode(ports, "--cluster-init");
         await(founder, _ -> true);
         while (!ports.isEmpty()) {
@@ -179,18 +178,6 @@ final class LocalCluster implements AutoCloseable {
                                                 .lines()
                                                 .reduce("", (_, last) -> last)));
             }
-        }
-    }
-
-    /** Holds all the ports at once, so that they differ. */
-    private static Queue<Integer> freePorts(int count) throws IOException {
-        if (count == 0) {
-            return new ArrayDeque<>();
-        }
-        try (var socket = new ServerSocket(0, 1, InetAddress.getAllByName(HOST)[0])) {
-            Queue<Integer> ports = freePorts(count - 1);
-            ports.add(socket.getLocalPort());
-            return ports;
         }
     }
 }

@@ -1,16 +1,17 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
+import dev.logkv.cli.command.FreePorts;
 import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -77,10 +78,11 @@ final class WarmUp {
         OneLineLoggers.setMuted(true);
         try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
             new WarmUp(ServerOptions.builder()).runInScratchDirectory();
+            Queue<Integer> ports = FreePorts.find(InetAddress.getLoopbackAddress(), 2);
             ServerOptions options =
                     ServerOptions.builder()
-                            .port(freePort())
-                            .raftPort(freePort())
+                            .port(ports.remove())
+                            .raftPort(ports.remove())
                             .password(UUID.randomUUID().toString())
                             .clusterInit(1)
                             .build();
@@ -89,12 +91,6 @@ final class WarmUp {
             }
         } finally {
             OneLineLoggers.setMuted(false);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 
