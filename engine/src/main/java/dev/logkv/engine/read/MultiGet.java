@@ -7,6 +7,7 @@ import dev.logkv.engine.entry.Operation;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.RandomAccess;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ final class MultiGet {
             boolean isMemoryScarce,
             Receiver receiver) {
         this.view = view;
-        this.keys = new ArrayList<>(keys);
+        this.keys = keys instanceof RandomAccess ? keys : new ArrayList<>(keys);
         this.hashSeed = hashSeed;
         this.bucket = bucket;
         this.sequence = sequence;
