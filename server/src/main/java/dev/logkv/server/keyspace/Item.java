@@ -263,7 +263,7 @@ public final class Item {
         if (source.database.index() != database.index()) {
             copyFrom(source);
         } else {
-            adopt(source);
+            copyEntry(source);
             id = source.id;
             source.id = NO_ID;
             save();
@@ -280,7 +280,7 @@ public final class Item {
                     case SET, ZSET -> 2;
                 };
         keyspace().overlay().expectEntries(source.size * writesPerMember);
-        adopt(source);
+        copyEntry(source);
         if (!source.isInline()) {
             elementBuckets()
                     .forEach(bucket -> source.elementsIn(bucket).copyTo(elementsIn(bucket)));
@@ -401,7 +401,7 @@ public final class Item {
         return new Elements(database.bucket(bucket), id);
     }
 
-    private void adopt(Item source) {
+    private void copyEntry(Item source) {
         delete();
         type = source.type;
         deadline = source.deadline;

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  * what is in the store, so a new leader continues by itself.
  */
 final class Splitter implements Chore {
-    private record Progress(int keys, List<Effects.Changes> deletions) {}
+    private record StepResult(int keys, List<Effects.Changes> deletions) {}
 
     private final Workspace work;
     private final Keyspace keyspace;
     private final LogKV store;
     private final Splitting shard;
     private @Nullable Census census;
-    private @Nullable CompletableFuture<Progress> loading;
+    private @Nullable CompletableFuture<StepResult> loading;
 
     Splitter(Workspace work, Splitting shard) {
         this.work = work;
@@ -77,14 +77,14 @@ final class Splitter implements Chore {
     }
 
     private void step() {
-        Progress progress = loading == null ? null : loading.join();
+        StepResult result = loading == null ? null : loading.join();
         loading = null;
-        if (progress != null) {
-            shard.addProgress(progress.keys());
+        if (result != null) {
+            shard.addProgress(result.keys());
         }
         switch (shard.leftovers()) {
             case COUNTED_DATA -> count(keyspace.slots(), this::correctCounts);
-            case DATA -> dropForeignData(progress);
+            case DATA -> dropForeignData(result);
             case NONE -> {
                 SlotRange wanted = shard.wanted();
                 if (wanted != null) {
@@ -100,7 +100,7 @@ final class Splitter implements Chore {
             distrust();
             census = new Census(keyspace, new Overlay(store, Long.MAX_VALUE), slots);
         } else if (!current.isComplete()) {
-            load(() -> new Progress(current.advance(), List.of()));
+            load(() -> new StepResult(current.advance(), List.of()));
         } else {
             Database.Counts counts = current.result();
             distrust();
@@ -128,14 +128,14 @@ final class Splitter implements Chore {
         keyspace.overlay().markRoundFull();
     }
 
-    private void dropForeignData(@Nullable Progress progress) {
-        if (progress == null) {
+    private void dropForeignData(@Nullable StepResult result) {
+        if (result == null) {
             Keyspace own = fork();
             load(() -> findDeletions(own));
-        } else if (progress.keys() == 0) {
+        } else if (result.keys() == 0) {
             setLeftovers(Leftovers.NONE);
         } else {
-            for (Effects.Changes changes : progress.deletions()) {
+            for (Effects.Changes changes : result.deletions()) {
                 BucketView bucket = keyspace.overlay().bucket(changes.bucket());
                 changes.deletedRanges().forEach(bucket::deleteRange);
                 changes.writes().forEach(write -> bucket.delete(write.key()));
@@ -143,9 +143,9 @@ final class Splitter implements Chore {
         }
     }
 
-    private Progress findDeletions(Keyspace own) {
+    private StepResult findDeletions(Keyspace own) {
         try {
-            return new Progress(
+            return new StepResult(
                     ForeignData.dropSome(own, work.roundBytesMax() / 2),
                     own.overlay().drain().buckets());
         } finally {
@@ -165,7 +165,7 @@ final class Splitter implements Chore {
         return keyspace.fork().apply(overlay);
     }
 
-    private void load(Supplier<Progress> step) {
+    private void load(Supplier<StepResult> step) {
         Executor loader = work.loaders().followedBy(work.lane()::scheduleSweep);
         loading = CompletableFuture.supplyAsync(step, loader);
     }

@@ -94,12 +94,12 @@ public final class PubSub {
     @SuppressWarnings("ReferenceEquality") // equals would compare all members and shards
     public NotificationClasses notifications() {
         if (cluster != null && cluster.topology() != topology) {
-            adoptSetting(cluster);
+            applySetting(cluster);
         }
         return notifications;
     }
 
-    private synchronized void adoptSetting(Cluster source) {
+    private synchronized void applySetting(Cluster source) {
         Topology latest = source.topology();
         String setting = latest.settings().get("notify-keyspace-events");
         if (setting != null) {

@@ -29,7 +29,7 @@ final class RowSorter {
     record Row(byte[] element, double score, byte @Nullable [] text) {}
 
     /** The next row of a stored run, which has the numbers up to an exclusive end. */
-    private record Head(Row row, long number, long end) {}
+    private record NextRow(Row row, long number, long end) {}
 
     /** The heap that a row takes, apart from its content. */
     private static final int OVERHEAD_BYTES = 96;
@@ -42,7 +42,7 @@ final class RowSorter {
     private final Comparator<Row> order;
     private final @Nullable Item scratch;
     private final List<Row> rows = new ArrayList<>();
-    private final Queue<Head> runs;
+    private final Queue<NextRow> runs;
     private long rowBytes;
     private long storedCount;
 
@@ -57,7 +57,8 @@ final class RowSorter {
         order = descending ? ASCENDING.reversed() : ASCENDING;
         runs =
                 new PriorityQueue<>(
-                        Comparator.comparing(Head::row, order).thenComparingLong(Head::number));
+                        Comparator.comparing(NextRow::row, order)
+                                .thenComparingLong(NextRow::number));
     }
 
     void add(Row row) {
@@ -83,12 +84,12 @@ final class RowSorter {
         Elements stored = scratch.elements();
         storeRun(stored);
         for (long index = 0; index < span.to(); index++) {
-            Head head = runs.remove();
-            overlay.budget().unreserve(heapBytes(head.row()));
+            NextRow next = runs.remove();
+            overlay.budget().unreserve(heapBytes(next.row()));
             if (index >= span.from()) {
-                visitor.accept(head.row().element());
+                visitor.accept(next.row().element());
             }
-            continueRun(stored, head.number() + 1, head.end());
+            continueRun(stored, next.number() + 1, next.end());
         }
         scratch.reset(Type.NONE);
     }
@@ -107,7 +108,7 @@ final class RowSorter {
         if (number < end) {
             Row row = decode(Objects.requireNonNull(stored.get(Bytes.ofLong(number))));
             overlay.budget().reserve(heapBytes(row));
-            runs.add(new Head(row, number, end));
+            runs.add(new NextRow(row, number, end));
         }
     }
 

@@ -19,18 +19,18 @@ public final class Union {
     public record Input(MemberTable table, ToDoubleFunction<MemberTable.Entry> score) {}
 
     /** An input that has a member left. */
-    private static final class Head implements Comparable<Head> {
+    private static final class Source implements Comparable<Source> {
         final int index;
         final HashOrder cursor;
         long hash;
 
-        Head(int index, HashOrder cursor) {
+        Source(int index, HashOrder cursor) {
             this.index = index;
             this.cursor = cursor;
         }
 
         @Override
-        public int compareTo(Head other) {
+        public int compareTo(Source other) {
             return hash != other.hash ? Long.compare(hash, other.hash) : index - other.index;
         }
     }
@@ -70,31 +70,31 @@ public final class Union {
     }
 
     private void merge() {
-        var all = new ArrayList<Head>();
+        var all = new ArrayList<Source>();
         try {
-            var heads = new PriorityQueue<Head>();
+            var sources = new PriorityQueue<Source>();
             for (Input input : inputs) {
-                all.add(new Head(all.size(), HashOrder.of(input.table())));
-                advance(all.getLast(), heads);
+                all.add(new Source(all.size(), HashOrder.of(input.table())));
+                advance(all.getLast(), sources);
             }
-            for (long hash = -1; !heads.isEmpty(); ) {
-                Head head = heads.remove();
-                if (head.hash != hash) {
+            for (long hash = -1; !sources.isEmpty(); ) {
+                Source source = sources.remove();
+                if (source.hash != hash) {
                     visitAdded();
-                    hash = head.hash;
+                    hash = source.hash;
                 }
-                add(inputs.get(head.index), head.cursor.entry());
-                advance(head, heads);
+                add(inputs.get(source.index), source.cursor.entry());
+                advance(source, sources);
             }
         } finally {
-            all.forEach(head -> head.cursor.close());
+            all.forEach(source -> source.cursor.close());
         }
     }
 
-    private static void advance(Head head, Queue<Head> heads) {
-        head.hash = head.cursor.next();
-        if (head.hash >= 0) {
-            heads.add(head);
+    private static void advance(Source source, Queue<Source> sources) {
+        source.hash = source.cursor.next();
+        if (source.hash >= 0) {
+            sources.add(source);
         }
     }
 
