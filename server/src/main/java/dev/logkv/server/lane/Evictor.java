@@ -38,6 +38,12 @@ final class Evictor implements Chore {
     /** Writers also wait unless there is room for this part of the bound, or for the maximum. */
     private static final int ROOM_PART = 128;
 
+    /** In a store without room, eviction waits for compactions if this part is garbage. */
+    private static final int GARBAGE_PART = 16;
+
+    /** It does not wait if the live data exceeds its limit by this part, as it may at a start. */
+    private static final int URGENT_PART = 8;
+
     private static final long ROOM_BYTES_MAX = 4 << 20;
     private static final long HOLD_MILLIS = 2;
     private static final int ROUND_KEYS_MAX = 2048;
@@ -166,9 +172,26 @@ final class Evictor implements Chore {
             }
             return false;
         }
+        if (awaitsCompactions()) {
+            return false;
+        }
         // The survey has just read what the deletions read.
         CacheOnly.suspend(() -> evictSome(dispatcher));
         return true;
+    }
+
+    /**
+     * Returns whether garbage has taken the room. Deletions would use up their small reserve, and
+     * then wait in the store, which stalls reads too, or be refused. They are not urgent, because
+     * the writers wait as well.
+     */
+    private boolean awaitsCompactions() {
+        if (excessBytes() > bytesMax / URGENT_PART || store.headroomBytes() > 0) {
+            return false;
+        }
+        setStoredBytes(SpaceSurvey.storedBytes(store.stats()));
+        return storedBytes - (liveBytes + addedBytes) > bytesMax / GARBAGE_PART
+                && System.nanoTime() - progressNanos < PATIENCE_NANOS;
     }
 
     private void evictSome(Dispatcher dispatcher) {
@@ -227,8 +250,7 @@ final class Evictor implements Chore {
         }
         SpaceSurvey survey = result.resultNow();
         setLiveBytes(survey.liveBytes());
-        progressNanos = survey.storedBytes() < storedBytes ? surveyedNanos : progressNanos;
-        storedBytes = survey.storedBytes();
+        setStoredBytes(survey.storedBytes());
         addedBytes -= countedBytes;
         isFull = survey.isFull();
         isUrgent = survey.isShort();
@@ -258,6 +280,11 @@ final class Evictor implements Chore {
     private void setLiveBytes(long bytes) {
         bound.addLiveBytes(bytes - liveBytes);
         liveBytes = bytes;
+    }
+
+    private void setStoredBytes(long bytes) {
+        progressNanos = bytes < storedBytes ? System.nanoTime() : progressNanos;
+        storedBytes = bytes;
     }
 
     private VictimSearch newSearch() {

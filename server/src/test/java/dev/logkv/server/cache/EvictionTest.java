@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.DiskUse;
+import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.RespClient;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +61,45 @@ class EvictionTest {
             assertThat(client.list("KEYS", "*")).hasSizeGreaterThan(KEYS_PER_BOUND / 3);
             assertThat(client.run("KV.GET bucket key")).isEqualTo("kept");
             assertThat(disk.peakBytes()).isLessThanOrEqualTo(BOUND);
+        }
+    }
+
+    @Test
+    void eviction_whileGarbageTakesTheRoom_waitsForCompactions() throws InterruptedException {
+        long bytesMax = 256 << 10;
+        var isFull = new AtomicBoolean();
+        var garbageChecks = new Semaphore(0);
+        ServerOptions options = ServerOptions.builder().port(0).diskBytesMax(BOUND).build();
+        try (LogKV store = LogKV.inMemory()) {
+            InvocationHandler small =
+                    (_, method, arguments) ->
+                            switch (method.getName()) {
+                                case "diskBytesMax" -> bytesMax;
+                                case "headroomBytes" -> isFull.get() ? 0 : Long.MAX_VALUE;
+                                case "liveBytes" -> isFull.get() ? bytesMax / 2 + 4096 : 0;
+                                case "stats" -> {
+                                    garbageChecks.release();
+                                    yield store.stats();
+                                }
+                                default -> method.invoke(store, arguments);
+                            };
+            Class<?>[] type = {LogKV.class};
+            var bounded = (LogKV) Proxy.newProxyInstance(type[0].getClassLoader(), type, small);
+            try (LogKVServer server = DecoratedServer.startWithRoom(bounded, options, () -> true);
+                    var client = new RespClient(server.address())) {
+                for (int i = 0; i < 200; i++) {
+                    assertThat(client.call("SET", i, "v".repeat(1000))).isEqualTo("+OK");
+                }
+                garbageChecks.drainPermits();
+
+                isFull.set(true);
+                client.run("CONFIG SET maxmemory-policy allkeys-random");
+                assertThat(garbageChecks.tryAcquire(2, 1, TimeUnit.MINUTES)).isTrue();
+                assertThat(client.run("DBSIZE")).isEqualTo(":200");
+
+                isFull.set(false);
+                client.runUntil("DBSIZE", size -> !size.equals(":200"));
+            }
         }
     }
 
