@@ -6,9 +6,9 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.task.Scheduler;
 
 /**
- * Prefaults log pages in the background, ahead of a fast buffered writer. The first write to a
- * mapped page blocks while the kernel has it locked to write back its old contents, which can take
- * 100 ms on a busy disk. This class takes that wait off the write path.
+ * Prefaults log pages in the background, ahead of a buffered writer. The first write to a mapped
+ * page blocks while the kernel reads a recycled file's old contents, or writes them back, which can
+ * take 100 ms on a busy disk. This class takes that wait off the write path.
  *
  * <p>A prefaulted page may be written to disk twice. So pages are prefaulted only for buffered
  * writers, and only as far as they will reach soon. Not thread-safe.
@@ -18,16 +18,8 @@ public final class PagePrefaulter {
     /** Log bytes written between runs. */
     static final long STEP_BYTES = 1 << 20;
 
-    /** The lowest write rate that is worth prefaulting for, in bytes per millisecond. */
-    private static final long RATE_MIN = 20_000;
-
-    /**
-     * For this long after a writer was fast, {@link #SLOWED_BYTES} are still prefaulted. A slowdown
-     * suggests a busy disk, which is when pages stay locked longest.
-     */
-    private static final long FAST_MILLIS = 10_000;
-
-    private static final long SLOWED_BYTES = 2 << 20;
+    /** The least distance, which lasts until the next run. */
+    private static final long AHEAD_BYTES_MIN = 2 * STEP_BYTES;
 
     /** The prefault distance, as the time that the writer needs to cover it. */
     private static final long AHEAD_MILLIS = 150;
@@ -41,15 +33,12 @@ public final class PagePrefaulter {
 
     private long millis;
 
-    /** When the writer was last fast. */
-    private long fastMillis;
-
     /** The log's durable position at the last run. */
     private long durable;
 
     private long segment;
 
-    /** The offset up to which that segment is prefaulted. An fsync resets it. */
+    /** The offset up to which that segment is prefaulted. An fsync resets it for a fast writer. */
     private long done;
 
     /** The same offset for the next segment. */
@@ -61,7 +50,6 @@ public final class PagePrefaulter {
         this.scheduler = scheduler;
         this.position = endOf(log.active());
         this.millis = scheduler.millis();
-        this.fastMillis = millis - FAST_MILLIS;
     }
 
     private static long endOf(Segment active) {
@@ -76,24 +64,18 @@ public final class PagePrefaulter {
         long ahead = bytesAhead(end - position, now - millis);
         position = end;
         millis = now;
-        if (ahead > 0) {
-            fastMillis = now;
-        } else if (now - fastMillis < FAST_MILLIS) {
-            ahead = SLOWED_BYTES;
-        }
         if (segment != active.header().number()) {
             segment = active.header().number();
             done = doneNext;
             doneNext = 0;
         }
-        if (durable != log.durablePosition()) {
+        // A slow writer would have its pages zeroed, and written to disk, several times.
+        if (durable != log.durablePosition() && ahead > AHEAD_BYTES_MIN) {
             durable = log.durablePosition();
             done = 0;
             doneNext = 0;
         }
-        if (ahead > 0) {
-            touch(active, end - active.header().basePosition(), ahead);
-        }
+        touch(active, end - active.header().basePosition(), ahead);
     }
 
     private void touch(Segment active, long used, long ahead) {
@@ -111,6 +93,6 @@ public final class PagePrefaulter {
     /** Returns how many bytes to prefault, given the bytes written in an interval. */
     static long bytesAhead(long written, long millis) {
         long rate = written / Math.max(1, millis);
-        return rate < RATE_MIN ? 0 : rate * AHEAD_MILLIS;
+        return Math.max(AHEAD_BYTES_MIN, rate * AHEAD_MILLIS);
     }
 }

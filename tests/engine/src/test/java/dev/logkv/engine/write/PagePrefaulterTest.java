@@ -19,7 +19,8 @@ class PagePrefaulterTest {
     }
 
     @Test
-    void bytes_ofASlowWriter_areNone() {
-        assertThat(PagePrefaulter.bytesAhead(PagePrefaulter.STEP_BYTES, 1_000)).isZero();
+    void bytes_ofASlowWriter_lastBeyondTheNextRun() {
+        assertThat(PagePrefaulter.bytesAhead(PagePrefaulter.STEP_BYTES, 1_000))
+                .isEqualTo(2 * PagePrefaulter.STEP_BYTES);
     }
 }
