@@ -41,12 +41,6 @@
             <artifactId>ratis-grpc</artifactId>
             <version>${ratis.version}</version>
         </dependency>
-        <dependency>
-            <groupId>org.apache.ratis</groupId>
-            <artifactId>ratis-metrics-default</artifactId>
-            <version>${ratis.version}</version>
-            <scope>runtime</scope>
-        </dependency>
         <!-- gRPC's classes have these annotations, and javac warns if it cannot read them. -->
         <dependency>
             <groupId>com.google.errorprone</groupId>
