@@ -18,9 +18,9 @@ COPY bin /opt/logkv/bin
 COPY LICENSE copyright /opt/logkv/
 COPY --chmod=755 deploy/image/health.sh /usr/local/bin/logkv-health
 
-# The servers' AOT cache must not depend on this machine: the JVM would cache code for its processor, and with a very
-# large heap, a layout of objects that smaller heaps do not use. Root needs no caches of its own.
-RUN XDG_CACHE_HOME=/dev/null LOGKV_JAVA_OPTIONS='-XX:-AOTAdapterCaching -Xmx512m' logkv serve --make-cache
+# With a very large heap, the servers' AOT cache would have a layout of objects that smaller heaps do not use.
+# Root needs no caches of its own.
+RUN XDG_CACHE_HOME=/dev/null LOGKV_JAVA_OPTIONS=-Xmx512m logkv serve --make-cache
 
 LABEL org.opencontainers.image.title=LogKV \
     org.opencontainers.image.description="A persistent key-value store for Redis clients"
