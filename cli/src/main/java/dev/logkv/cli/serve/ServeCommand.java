@@ -94,7 +94,7 @@ public final class ServeCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (makesCache) {
             ServerLog.install(context.isDebug());
-            WarmUp.train();
+            CacheTraining.run();
             return ExitCodes.OK;
         }
         Configuration configuration =

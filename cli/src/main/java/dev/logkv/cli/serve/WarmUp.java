@@ -1,17 +1,14 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
-import dev.logkv.cli.command.FreePorts;
 import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,30 +62,6 @@ final class WarmUp {
                     (System.nanoTime() - startNanos) / 1e9);
         } catch (IOException | RuntimeException | VirtualMachineError e) {
             return "the warm-up has ended early, so the first requests will be slower: " + e;
-        } finally {
-            OneLineLoggers.setMuted(false);
-        }
-    }
-
-    /**
-     * Runs the code of a standalone server and of a node, for the AOT cache that the launcher has
-     * the JVM record.
-     */
-    static void train() throws IOException {
-        OneLineLoggers.setMuted(true);
-        try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
-            new WarmUp(ServerOptions.builder()).runInScratchDirectory();
-            Queue<Integer> ports = FreePorts.find(InetAddress.getLoopbackAddress(), 2);
-            ServerOptions options =
-                    ServerOptions.builder()
-                            .port(ports.remove())
-                            .raftPort(ports.remove())
-                            .password(UUID.randomUUID().toString())
-                            .clusterInit(1)
-                            .build();
-            try (LogKVServer node = LogKVServer.start(scratch.path(), options)) {
-                var _ = node.execute("SET", "key", "value"); // waits for the election
-            }
         } finally {
             OneLineLoggers.setMuted(false);
         }
