@@ -71,6 +71,7 @@ class LayerRuleTest {
         List<JavaClass> exported =
                 CLASSES.stream()
                         .filter(type -> type.getPackageName().equals(RAFT) && isExported(type))
+                        .filter(type -> !type.getSimpleName().equals("NoMetrics")) // a service
                         .toList();
 
         assertThat(exported).isNotEmpty();

@@ -25,10 +25,10 @@ final class CacheTraining {
     private CacheTraining() {}
 
     static void run() throws IOException, InterruptedException {
-        var _ = WarmUp.run(ServerOptions.builder());
         OneLineLoggers.setMuted(true);
         try (TemporaryPath first = TemporaryPath.directory("logkv-warm-up");
                 TemporaryPath second = TemporaryPath.directory("logkv-warm-up")) {
+            new WarmUp(ServerOptions.builder()).runInScratchDirectory();
             InetAddress host = InetAddress.getLoopbackAddress();
             Queue<Integer> ports = FreePorts.find(host, 4);
             String password = UUID.randomUUID().toString();

@@ -40,7 +40,7 @@ final class WarmUp {
     /** Whether a signal ends the process. */
     private volatile boolean isStopping;
 
-    private WarmUp(ServerOptions.Builder template) {
+    WarmUp(ServerOptions.Builder template) {
         this.template = template;
     }
 
@@ -67,7 +67,8 @@ final class WarmUp {
         }
     }
 
-    private long runInScratchDirectory() throws IOException {
+    /** Returns the number of requests. */
+    long runInScratchDirectory() throws IOException {
         try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
             var ended = new CompletableFuture<Boolean>();
             scratch.beforeDeleting(

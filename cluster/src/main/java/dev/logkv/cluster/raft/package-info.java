@@ -1,7 +1,7 @@
 /**
  * Raft, and the connections between nodes. This is the only package that uses Apache Ratis or the
- * gRPC inside it, and no type of theirs appears in a public signature. It knows nothing of stores,
- * rounds or placements.
+ * gRPC inside it, and no type of theirs appears in a signature that other packages use. It knows
+ * nothing of stores, rounds or placements.
  *
  * <p>A node has one {@link RaftHost}, which owns the port. It starts a {@link RaftGroup} from a
  * {@link RaftDirectory} and a {@link StateMachine}. The group promises what the Raft paper does: an

@@ -36,6 +36,7 @@ public final class PagePrefaulter {
     /** The log's durable position at the last run. */
     private long durable;
 
+    private boolean isStarted;
     private long segment;
 
     /** The offset up to which that segment is prefaulted. An fsync resets it for a fast writer. */
@@ -58,6 +59,10 @@ public final class PagePrefaulter {
 
     /** Measures the write rate and prefaults the pages that the writer will reach soon. */
     public void run() {
+        if (!isStarted) {
+            isStarted = true; // a task first runs when the store opens, and no writer has asked
+            return;
+        }
         Segment active = log.active();
         long end = endOf(active);
         long now = scheduler.millis();

@@ -51,6 +51,9 @@ final class Evictor implements Chore {
     /** After this time, any change is worth a survey, and a store without room is starved. */
     private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Eviction waits no longer for compactions, since a snapshot may pin the garbage. */
+    private static final long GARBAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Writers wait this long for any progress. After that, they fail if they find no room. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -186,12 +189,13 @@ final class Evictor implements Chore {
      * the writers wait as well.
      */
     private boolean awaitsCompactions() {
-        if (excessBytes() > bytesMax / URGENT_PART || store.headroomBytes() > 0) {
+        if (excessBytes() > bytesMax / URGENT_PART
+                || System.nanoTime() - roomNanos >= GARBAGE_NANOS
+                || store.headroomBytes() > 0) {
             return false;
         }
         setStoredBytes(SpaceSurvey.storedBytes(store.stats()));
-        return storedBytes - (liveBytes + addedBytes) > bytesMax / GARBAGE_PART
-                && System.nanoTime() - progressNanos < PATIENCE_NANOS;
+        return storedBytes - (liveBytes + addedBytes) > bytesMax / GARBAGE_PART;
     }
 
     private void evictSome(Dispatcher dispatcher) {
