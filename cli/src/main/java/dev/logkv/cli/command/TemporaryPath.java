@@ -1,9 +1,14 @@
 package dev.logkv.cli.command;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -51,6 +56,25 @@ public final class TemporaryPath implements AutoCloseable {
         release = action;
     }
 
+    /**
+     * Deletes what killed processes have left: the directories beside this one that have its owner
+     * and a prefix, and were last changed before a time. Failures are ignored.
+     */
+    public void deleteAbandoned(String prefix, Instant before) {
+        try (var others = Files.newDirectoryStream(path.resolveSibling(""), prefix + "[0-9]*")) {
+            UserPrincipal owner = Files.getOwner(path);
+            for (Path other : others) {
+                if (Files.isDirectory(other, NOFOLLOW_LINKS)
+                        && Files.getOwner(other, NOFOLLOW_LINKS).equals(owner)
+                        && Files.getLastModifiedTime(other).toInstant().isBefore(before)) {
+                    deleteTree(other);
+                }
+            }
+        } catch (IOException | UncheckedIOException | DirectoryIteratorException _) {
+            // Another process may be deleting them too.
+        }
+    }
+
     @Override
     public void close() {
         delete();
@@ -67,6 +91,10 @@ public final class TemporaryPath implements AutoCloseable {
 
     private synchronized void delete() {
         release.run();
+        deleteTree(path);
+    }
+
+    private static void deleteTree(Path path) {
         if (!Files.exists(path)) {
             return;
         }

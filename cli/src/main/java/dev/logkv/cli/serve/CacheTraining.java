@@ -26,8 +26,8 @@ final class CacheTraining {
 
     static void run() throws IOException, InterruptedException {
         OneLineLoggers.setMuted(true);
-        try (TemporaryPath first = TemporaryPath.directory("logkv-warm-up");
-                TemporaryPath second = TemporaryPath.directory("logkv-warm-up")) {
+        try (TemporaryPath first = TemporaryPath.directory(WarmUp.PREFIX);
+                TemporaryPath second = TemporaryPath.directory(WarmUp.PREFIX)) {
             new WarmUp(ServerOptions.builder()).runInScratchDirectory();
             InetAddress host = InetAddress.getLoopbackAddress();
             Queue<Integer> ports = FreePorts.find(host, 4);

@@ -8,6 +8,7 @@ import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,10 @@ import java.util.concurrent.CompletableFuture;
  * directory. It shares nothing but the process with the real server.
  */
 final class WarmUp {
+    /** The start of a scratch directory's name. */
+    static final String PREFIX = "logkv-warm-up";
+
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     /** The part of that time that is left for closing the scratch server. */
@@ -69,7 +74,8 @@ final class WarmUp {
 
     /** Returns the number of requests. */
     long runInScratchDirectory() throws IOException {
-        try (TemporaryPath scratch = TemporaryPath.directory("logkv-warm-up")) {
+        try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
+            scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));
             var ended = new CompletableFuture<Boolean>();
             scratch.beforeDeleting(
                     () -> {

@@ -6,6 +6,8 @@ import dev.logkv.build.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -54,5 +56,29 @@ class TemporaryPathTest {
         }
         assertThat(temp).isDirectoryContaining(other::equals);
         assertThat(temp.toFile().list()).hasSize(1);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void deleteAbandoned_deletesOnlyOldDirectoriesWithThePrefix(@TempDir Path parent)
+            throws IOException {
+        Instant limit = Instant.ofEpochSecond(1_000_000);
+        Path abandoned = directory(parent.resolve("scratch1"), limit.minusSeconds(10));
+        Path recent = directory(parent.resolve("scratch2"), limit.plusSeconds(10));
+        Path other = directory(parent.resolve("scratchpad"), limit.minusSeconds(10));
+        Path link = Files.createSymbolicLink(parent.resolve("scratch3"), other);
+
+        try (TemporaryPath own = TemporaryPath.beside(parent.resolve("own"), "")) {
+            own.deleteAbandoned("scratch", limit);
+        }
+
+        assertThat(abandoned).doesNotExist();
+        assertThat(recent.resolve("file")).exists();
+        assertThat(link.resolve("file")).exists();
+    }
+
+    private static Path directory(Path path, Instant changed) throws IOException {
+        Files.createFile(Files.createDirectory(path).resolve("file"));
+        return Files.setLastModifiedTime(path, FileTime.from(changed));
     }
 }
