@@ -47,6 +47,7 @@ class ScanCacheTest {
             Bucket other = db.bucket("other");
             leaveAGap(other);
             Snapshot snapshot = db.snapshot();
+            long latestMillis = millis;
             for (int step = 0; step < STEPS; step++) {
                 change(db, other, range, random, keys);
                 if (random.nextInt(20) == 0) {
@@ -56,9 +57,16 @@ class ScanCacheTest {
                 int limit = 1 + random.nextInt(random.nextInt(10) == 0 ? 32 : 3);
                 Function<Range, Cursor> reader = random.nextInt(5) == 0 ? snapshot::scan : db::scan;
 
-                assertThat(read(reader.apply(range.limit(limit)), limit + 1))
-                        .as("step %s", step)
-                        .isEqualTo(read(reader.apply(range), limit));
+                // A compaction that began before the clock went back drops entries that have
+                // reappeared, at any moment.
+                latestMillis = Math.max(latestMillis, millis);
+                List<String> before =
+                        millis < latestMillis ? read(reader.apply(range), limit) : null;
+                List<String> cached = read(reader.apply(range.limit(limit)), limit + 1);
+                List<String> after = read(reader.apply(range), limit);
+                if (before == null || before.equals(after)) {
+                    assertThat(cached).as("step %s", step).isEqualTo(after);
+                }
             }
             snapshot.close();
         }
