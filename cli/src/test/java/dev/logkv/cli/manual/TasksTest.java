@@ -28,6 +28,8 @@ class TasksTest {
             back-up.md#back-up-a-server
             $ redis-cli -p 7001 set order:1 paid
             OK
+            $ redis-cli -p 7001 set cart:1 tea exat 4000000000
+            OK
             back-up.md#back-up-on-a-schedule-instead
             $ redis-cli -p 7001 shutdown
             $ rm -r data
@@ -40,9 +42,11 @@ class TasksTest {
             ... FLUSHALL ...
             undo.md#find-the-time
             undo.md#roll-a-server-back
-            $ redis-cli -p 7001 del order:1
-            (integer) 1
+            $ redis-cli -p 7001 del order:1 cart:1
+            (integer) 2
             undo.md#copy-single-keys-back
+            $ redis-cli -p 7001 expiretime cart:1
+            (integer) 4000000000
             sizing.md#measure-the-live-data
             disk-full.md#find-what-takes-the-space
             compaction.md#a-server

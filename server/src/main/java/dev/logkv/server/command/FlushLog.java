@@ -12,7 +12,7 @@ public final class FlushLog {
     public static void add(Call call, String command) {
         Instant time = Instant.ofEpochMilli(call.now());
         String line =
-                "%s at %s; to undo it from a backup, use 'logkv restore --until %s'"
+                "%s at %s; to undo it, restore the backup with --until %s"
                         .formatted(command, time, time.minusSeconds(1));
         call.defer(() -> LOG.log(System.Logger.Level.INFO, line));
     }
