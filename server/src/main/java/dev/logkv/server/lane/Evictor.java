@@ -51,7 +51,7 @@ final class Evictor implements Chore {
     /** After this time, any change is worth a survey, and a store without room is starved. */
     private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Eviction waits no longer for compactions, since a snapshot may pin the garbage. */
+    /** The longest wait of an eviction for compactions: a snapshot may pin the garbage. */
     private static final long GARBAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Writers wait this long for any progress. After that, they fail if they find no room. */
