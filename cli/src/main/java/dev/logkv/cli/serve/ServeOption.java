@@ -264,13 +264,18 @@ enum ServeOption {
     /** Returns null if the option is absent. The value of a shared option is its mixin. */
     @Nullable Object valueIn(CommandSpec command) {
         CommandSpec mixin = command.mixins().get(flag);
-        return mixin == null ? command.findOption(flag).getValue() : mixin.userObject();
+        return mixin == null ? specIn(command).getValue() : mixin.userObject();
     }
 
     /** A switch that is off counts as absent. */
     boolean isGivenIn(CommandSpec command) {
-        Object value = command.findOption(flag).getValue();
+        Object value = specIn(command).getValue();
         return value != null && !value.equals(false);
+    }
+
+    /** Avoids {@code findOption}, which interpolates the names of all options in each call. */
+    private OptionSpec specIn(CommandSpec command) {
+        return Objects.requireNonNull(command.optionsMap().get(flag), flag);
     }
 
     /** Fails if this option is absent, and another that needs it is given. */
@@ -293,7 +298,7 @@ enum ServeOption {
                     "%s is %s; must be between %s and %s"
                             .formatted(flag, value, rules.min, rules.max));
         }
-        blame(() -> rules.set(options, command.findOption(flag)));
+        blame(() -> rules.set(options, specIn(command)));
     }
 
     /** Names this option if the server refuses a value, since its messages do not know the flag. */
