@@ -50,6 +50,9 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
     Estimate estimate(List<Sample> samples) {
         double[] checkout = values(samples, Sample.Phase::checkout);
         double[] base = values(samples, Sample.Phase::base);
+        if (workload == Workload.GET && cost == Cost.ALLOCATED && !isWarm) {
+            removeEscapeAnalysis(checkout, samples);
+        }
         var ratios = new double[checkout.length];
         for (int i = 0; i < ratios.length; i++) {
             ratios[i] = ratio(checkout[i], base[i]);
@@ -64,6 +67,20 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
                 .map(sample -> isWarm ? sample.warm() : sample.cold())
                 .mapToDouble(phase -> amount(build.apply(phase)) / phase.operations())
                 .toArray();
+    }
+
+    /**
+     * A pair's warm phase shows whether escape analysis has favored one of its processes. In the
+     * cold phase, that chance would be added to any real difference.
+     */
+    private void removeEscapeAnalysis(double[] checkout, List<Sample> samples) {
+        var warm = new Figure(workload, true, cost);
+        double[] warmCheckout = warm.values(samples, Sample.Phase::checkout);
+        double[] warmBase = warm.values(samples, Sample.Phase::base);
+        for (int i = 0; i < checkout.length; i++) {
+            double difference = warmCheckout[i] - warmBase[i];
+            checkout[i] -= Math.abs(difference) < GET_ALLOCATION_IGNORED ? difference : 0;
+        }
     }
 
     private double ratio(double checkout, double base) {

@@ -3,7 +3,6 @@ package dev.logkv.benchmarks.speed;
 import dev.logkv.benchmarks.server.LocalCluster;
 import dev.logkv.benchmarks.server.Server;
 import dev.logkv.benchmarks.server.ServerKind;
-import dev.logkv.benchmarks.workload.ProcessFigures;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,8 +12,8 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +39,9 @@ final class ServerInstance implements Instance {
     private final boolean isCluster;
     private final List<Server> servers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
+    private final List<Integer> httpPorts = new ArrayList<>();
+    private final RaftLogs raftLogs = new RaftLogs();
     private @Nullable LocalCluster cluster;
-    private int httpPort;
 
     ServerInstance(Setup setup, Traffic traffic, boolean isCluster) {
         this.setup = setup;
@@ -58,8 +58,7 @@ final class ServerInstance implements Instance {
             target = cluster.leader(0);
         } else {
             target = newServer(SERVER_HEAP);
-            httpPort = Server.freePort(0);
-            target.start("--http-port", Integer.toString(httpPort));
+            target.start();
         }
         int keys = setup.scaled(traffic.keys() / CLIENTS);
         for (int i = 0; i < CLIENTS; i++) {
@@ -76,6 +75,7 @@ final class ServerInstance implements Instance {
         for (Traffic.Share share : traffic.slice()) {
             requests += run(share.command(), setup.scaled(share.pipelines()));
         }
+        observeRaftLogs();
         return requests;
     }
 
@@ -94,40 +94,52 @@ final class ServerInstance implements Instance {
     }
 
     /**
-     * The kernel's count varies by whole segments, as they are preallocated or recycled, so a
-     * server is asked for its own. Those of a node would omit the Raft log, which is most of its
-     * writes.
+     * The kernel's count varies by whole segments, as they are preallocated or recycled, and
+     * charges a small write with its whole folio. So each process is asked for its stores' own
+     * count.
      */
     @Override
     public long writtenBytes() throws IOException {
-        if (isCluster) {
-            return pids().stream().mapToLong(ProcessFigures::writtenBytesOf).sum();
+        observeRaftLogs();
+        long bytes = isCluster ? raftLogs.bytes() : 0;
+        for (int port : httpPorts) {
+            bytes += storedBytes(port);
         }
+        return bytes;
+    }
+
+    private long storedBytes(int httpPort) throws IOException {
         URLConnection metrics =
                 URI.create(Server.url(httpPort) + "/metrics")
                         .toURL()
                         .openConnection(Proxy.NO_PROXY);
         metrics.setReadTimeout(Math.toIntExact(setup.sandbox().timeout().toMillis()));
         try (InputStream in = metrics.getInputStream()) {
-            double[] counters =
+            List<MatchResult> counters =
                     WRITTEN.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                             .results()
-                            .mapToDouble(
-                                    counter ->
-                                            counts(counter.group(1))
-                                                    ? Double.parseDouble(counter.group(2))
-                                                    : 0)
-                            .toArray();
-            if (counters.length != 3) {
+                            .toList();
+            if (counters.stream().map(counter -> counter.group(1)).distinct().count() != 3) {
                 throw new IOException("the metrics lack three counters that match " + WRITTEN);
             }
-            return (long) Arrays.stream(counters).sum();
+            return counters.stream()
+                    .filter(counter -> counts(counter.group(1)))
+                    .mapToLong(counter -> (long) Double.parseDouble(counter.group(2)))
+                    .sum();
         }
     }
 
-    /** The mix writes so little that timing decides whether a flush falls into a phase. */
+    /** Other traffic writes so little that timing decides whether a flush falls into a phase. */
     private boolean counts(String kind) {
-        return !traffic.equals(Traffic.MIX) || kind.equals("appended");
+        return traffic.equals(Traffic.SET) || kind.equals("appended");
+    }
+
+    private void observeRaftLogs() throws IOException {
+        if (isCluster) {
+            for (Server node : servers) {
+                raftLogs.observe(node.directory());
+            }
+        }
     }
 
     @Override
@@ -179,6 +191,8 @@ final class ServerInstance implements Instance {
         servers.add(
                 Server.create(
                         setup.sandbox(), ServerKind.LOGKV, program, false, Server.freePort(0)));
+        httpPorts.add(Server.freePort(0));
+        servers.getLast().addArguments("--http-port", httpPorts.getLast().toString());
         return servers.getLast();
     }
 

@@ -37,11 +37,6 @@ public record ProcessFigures(
         return now();
     }
 
-    /** Returns the {@link #writtenBytes} of another process. */
-    public static long writtenBytesOf(long pid) {
-        return figure(Path.of("/proc", Long.toString(pid), "io"), "write_bytes:");
-    }
-
     private static long figure(Path file, String name) {
         if (!Files.isReadable(file)) {
             return 0;
