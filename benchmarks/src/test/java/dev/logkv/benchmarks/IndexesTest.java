@@ -14,17 +14,20 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexesTest {
 
     @Test
-    void indexes_typedAndManualTables_returnTheSameRecords(@TempDir Path directory) {
+    void indexes_typedAndManualTables_returnTheSameRecords(
+            @TempDir Path directory, @TempDir Path report) {
         var out = new StringWriter();
         String options = "indexes --tables typed,manual --records 1000 --rounds 1 --directory";
-        String[] args = (options + " DIR").split(" ", -1);
-        args[args.length - 1] = directory.toString();
+        String[] args = (options + " DIR --output DIR").split(" ", -1);
+        args[args.length - 3] = directory.toString();
+        args[args.length - 1] = report.toString();
 
         int exitCode =
                 Benchmarks.execute(Benchmarks.commandLine().setOut(new PrintWriter(out)), args);
 
         assertThat(exitCode).isZero();
         assertThat(out.toString()).contains("| query-by-index | manual |");
+        assertThat(report.resolve("summary.md")).hasContent(out.toString());
         assertThat(directory).isEmptyDirectory();
     }
 }

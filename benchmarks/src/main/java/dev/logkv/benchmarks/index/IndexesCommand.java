@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.index;
 
+import dev.logkv.benchmarks.suite.ReportFiles;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -67,6 +68,9 @@ public final class IndexesCommand implements Callable<Integer> {
             description = "Where the temporary stores are created.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(names = "--output", paramLabel = "DIR", description = "Receives the report.")
+    private Path output = Path.of("benchmarks/target/report");
+
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     boolean help;
 
@@ -91,7 +95,7 @@ public final class IndexesCommand implements Callable<Integer> {
 
     private boolean run(String table) throws IOException, InterruptedException {
         Path work = Files.createTempDirectory(directory, "logkv-indexes");
-        Path output = work.resolve("output");
+        Path lines = work.resolve("output");
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -104,13 +108,13 @@ public final class IndexesCommand implements Callable<Integer> {
                                 Files.createDirectory(work.resolve("store")).toString(),
                                 Integer.toString(records))
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .redirectOutput(output.toFile())
+                        .redirectOutput(lines.toFile())
                         .start();
         try {
             if (!process.waitFor(RUN_MINUTES_MAX, TimeUnit.MINUTES) || process.exitValue() != 0) {
                 return false;
             }
-            for (String line : Files.readAllLines(output, StandardCharsets.UTF_8)) {
+            for (String line : Files.readAllLines(lines, StandardCharsets.UTF_8)) {
                 String[] words = line.split(" ", -1);
                 byWorkload
                         .computeIfAbsent(words[0], _ -> new ArrayList<>())
@@ -129,35 +133,43 @@ public final class IndexesCommand implements Callable<Integer> {
         }
     }
 
-    private int report(PrintWriter out) {
-        out.println(
-                "| workload | table | per second: median (range) | first table's ratio | CPU microseconds each |");
-        out.println("|---|---|--:|--:|--:|");
-        boolean isRight = true;
+    private int report(PrintWriter out) throws IOException {
+        var text =
+                new StringBuilder(
+                        """
+                        | workload | table | per second: median (range) | first table's ratio | CPU microseconds each |
+                        |---|---|--:|--:|--:|
+                        """);
+        var failures = new StringBuilder();
         for (Map.Entry<String, List<Sample>> workload : byWorkload.entrySet()) {
             List<Sample> all = workload.getValue();
             double first = median(sorted(all, all.getFirst().table, Sample::rate));
             for (String table : all.stream().map(Sample::table).distinct().toList()) {
                 double[] rates = sorted(all, table, Sample::rate);
-                out.printf(
-                        Locale.ROOT,
-                        "| %s | %s | %,.0f (%,.0f to %,.0f) | %.2f | %.2f |\n",
-                        workload.getKey(),
-                        table,
-                        median(rates),
-                        rates[0],
-                        rates[rates.length - 1],
-                        first / median(rates),
-                        median(sorted(all, table, Sample::cpuMicros)));
+                text.append(
+                        String.format(
+                                Locale.ROOT,
+                                "| %s | %s | %,.0f (%,.0f to %,.0f) | %.2f | %.2f |\n",
+                                workload.getKey(),
+                                table,
+                                median(rates),
+                                rates[0],
+                                rates[rates.length - 1],
+                                first / median(rates),
+                                median(sorted(all, table, Sample::cpuMicros))));
             }
             if (all.stream().mapToLong(Sample::checksum).distinct().count() > 1) {
-                out.println(
-                        "FAILED: the tables returned different records in " + workload.getKey());
-                isRight = false;
+                failures.append("\nFAILED: the tables returned different records in ")
+                        .append(workload.getKey())
+                        .append('\n');
             }
         }
+        String summary = text.append(failures).toString();
+        out.print(summary);
         out.flush();
-        return isRight ? ExitCode.OK : ExitCode.SOFTWARE;
+        new ReportFiles("indexes", summary, "", Map.of("records", records, "samples", byWorkload))
+                .write(output, directory);
+        return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private static double[] sorted(

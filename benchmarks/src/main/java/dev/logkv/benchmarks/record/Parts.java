@@ -133,6 +133,19 @@ final class Parts {
                             commits: on one thread with random keys, and on 2 and 8 threads
                             with 100 hot keys. `get+put` is the same without a transaction."""),
                     new Part(
+                            "indexes",
+                            "Typed buckets with indexes",
+                            200,
+                            List.of(),
+                            "indexes --records 400000 --rounds 1",
+                            "--records 1000",
+                            """
+                            One thread stores 400,000 trades with a unique index and another
+                            on the price, which ten trades share. `typed` is a typed bucket,
+                            `manual` keeps the same indexes by hand, and `sqlite` is SQLite
+                            through JDBC. None of them fsyncs a commit. The writes of the
+                            first workload include JIT compilation."""),
+                    new Part(
                             "shapes",
                             "Application shapes",
                             420,
@@ -160,9 +173,9 @@ final class Parts {
                     new Part(
                             "server-latency",
                             "Server: latency",
-                            380,
+                            260,
                             List.of(LAUNCHER, REDIS),
-                            "server latency",
+                            "server latency --seconds 40",
                             LATENCY_TRIAL,
                             """
                             A warm client sends `GET` and `SET` at a fixed rate, from the
@@ -191,9 +204,9 @@ final class Parts {
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
-                            900,
+                            560,
                             List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
-                            "server beyond-memory --rounds 3 --seconds 2.5 --rest 36",
+                            "server beyond-memory --data strings,lz4 --rounds 3 --seconds 2.5 --rest 36",
                             "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
                             """
                             The values take three times each server's 512 MiB of memory, page
