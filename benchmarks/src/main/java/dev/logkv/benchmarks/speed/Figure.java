@@ -15,7 +15,9 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
     private static final double BYTES_IGNORED = 8;
 
     /** Escape analysis removes 48 bytes from each get in some processes, and not in others. */
-    private static final double GET_ALLOCATION_IGNORED = 56;
+    private static final double ESCAPING_BYTES = 48;
+
+    private static final double GET_ALLOCATION_IGNORED = ESCAPING_BYTES + BYTES_IGNORED;
 
     /** The costs that are judged. */
     enum Cost {
@@ -79,7 +81,9 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
         double[] warmBase = warm.values(samples, Sample.Phase::base);
         for (int i = 0; i < checkout.length; i++) {
             double difference = warmCheckout[i] - warmBase[i];
-            checkout[i] -= Math.abs(difference) < GET_ALLOCATION_IGNORED ? difference : 0;
+            if (Math.abs(Math.abs(difference) - ESCAPING_BYTES) < BYTES_IGNORED / 2) {
+                checkout[i] -= Math.copySign(ESCAPING_BYTES, difference);
+            }
         }
     }
 

@@ -16,23 +16,20 @@ final class RaftLogs {
     /** The group is the segment's first index, which its name keeps when it is closed. */
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
+    private static final int ATTEMPTS = 5;
+
     private final Map<Path, Integer> lengths = new HashMap<>();
 
     /** Reads a node's segments. It must be called between the closing of one and its purge. */
     void observe(Path node) throws IOException {
-        try (Stream<Path> children = Files.list(node)) {
-            for (Path child : children.toList()) {
-                Matcher name = SEGMENT.matcher(child.getFileName().toString());
-                if (name.matches()) {
-                    lengths.merge(child.resolveSibling(name.group(1)), length(child), Math::max);
-                } else if (Files.isDirectory(child)) {
-                    observe(child);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                read(node);
+                return;
+            } catch (NoSuchFileException renamedOrDeleted) {
+                if (attempt == ATTEMPTS) {
+                    throw renamedOrDeleted;
                 }
-            }
-        } catch (NoSuchFileException e) {
-            // A file was renamed or deleted meanwhile. The next call reads the rest.
-            if (lengths.isEmpty()) {
-                throw e;
             }
         }
     }
@@ -43,6 +40,19 @@ final class RaftLogs {
             throw new IOException("no file of a node matches " + SEGMENT);
         }
         return lengths.values().stream().mapToLong(Integer::longValue).sum();
+    }
+
+    private void read(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            for (Path child : children.toList()) {
+                Matcher name = SEGMENT.matcher(child.getFileName().toString());
+                if (name.matches()) {
+                    lengths.merge(child.resolveSibling(name.group(1)), length(child), Math::max);
+                } else if (Files.isDirectory(child)) {
+                    read(child);
+                }
+            }
+        }
     }
 
     /** An open segment is preallocated with zeros. */

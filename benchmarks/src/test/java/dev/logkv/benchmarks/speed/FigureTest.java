@@ -15,6 +15,7 @@ class FigureTest {
         "348, 240, 200, 152, 1.25", // and does not hide a loss
         "252, 240, 152, 200, 1.25", // nor if it favors the checkout
         "300, 240, 200, 200, 1.25",
+        "300, 240, 240, 200, 1.25", // another difference is not deducted
         "300, 240, 260, 200, 1.25" // a warm loss is no chance
     })
     void estimate_allocationOfColdGets_excludesOnlyEscapeAnalysis(
