@@ -17,10 +17,14 @@ class IndexesTest {
     void indexes_typedAndManualTables_returnTheSameRecords(
             @TempDir Path directory, @TempDir Path report) {
         var out = new StringWriter();
-        String options = "indexes --tables typed,manual --records 1000 --rounds 1 --directory";
-        String[] args = (options + " DIR --output DIR").split(" ", -1);
-        args[args.length - 3] = directory.toString();
-        args[args.length - 1] = report.toString();
+        String[] args = {
+            "indexes",
+            "--tables=typed,manual",
+            "--records=1000",
+            "--rounds=1",
+            "--directory=" + directory,
+            "--output=" + report
+        };
 
         int exitCode =
                 Benchmarks.execute(Benchmarks.commandLine().setOut(new PrintWriter(out)), args);

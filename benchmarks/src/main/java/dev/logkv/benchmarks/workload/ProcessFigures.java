@@ -14,8 +14,7 @@ import java.nio.file.Path;
  * @param writtenBytes bytes dirtied in the page cache, also through mappings, or written directly
  * @param readBytes bytes read from disk
  */
-public record ProcessFigures(
-        long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
+record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
 
     private static final Path MEMORY = Path.of("/proc/self/smaps_rollup");
     private static final Path IO = Path.of("/proc/self/io");
