@@ -48,6 +48,20 @@ class ReadOnlyProcessTest {
         return batch;
     }
 
+    /** Refreshes until that has shown a new batch {@link #ROUNDS} times, and returns the last. */
+    private static long follow(LogKV reader, ChildJvm writer, long before) {
+        long last = before;
+        for (int round = 0; round < ROUNDS; ) {
+            assertThat(writer.endsWithin(0, TimeUnit.SECONDS)).as("the writer ended").isFalse();
+            reader.refresh();
+            long batch = batchOf(reader);
+            assertThat(batch).isGreaterThanOrEqualTo(last);
+            round += batch > last ? 1 : 0;
+            last = batch;
+        }
+        return last;
+    }
+
     /** Each writer is killed in the middle of a write, and the next one recovers the store. */
     @Test
     void refresh_besideWritersThatAreKilled_showsWholeBatchesInTheirOrder() throws IOException {
@@ -59,12 +73,8 @@ class ReadOnlyProcessTest {
                 try (ChildJvm writer =
                         ChildJvm.start(BusyWriter.class, List.of(), store.toString())) {
                     assertThat(writer.line()).isEqualTo(BusyWriter.OPEN);
-                    for (int round = 0; round < ROUNDS; round++) {
-                        reader.refresh();
-                        long batch = batchOf(reader);
-                        assertThat(batch).isGreaterThanOrEqualTo(last);
-                        last = batch;
-                    }
+                    long before = last;
+                    last = writer.limited(() -> follow(reader, writer, before));
                     writer.kill();
                 }
                 reader.refresh();
@@ -72,7 +82,6 @@ class ReadOnlyProcessTest {
                     assertThat(batchOf(another)).isEqualTo(batchOf(reader));
                 }
             }
-            assertThat(last).isGreaterThan(ROUNDS);
         }
         assertThat(LogKV.verify(store).problems()).isEmpty();
     }
