@@ -22,8 +22,11 @@ final class LogKVEngine implements Engine {
 
     private static final long POLL_NANOS = 20_000_000;
 
-    /** How long a store must stay idle to count as settled: one task may soon wake another. */
-    static final Duration WATCH = Duration.ofMillis(1_500);
+    /**
+     * How long a store must stay idle to count as settled. It notices that writes have ended within
+     * two seconds, and may only then start a compaction.
+     */
+    static final Duration WATCH = Duration.ofMillis(2_300);
 
     private final LogKV db;
     private final Path directory;
