@@ -91,6 +91,14 @@ public record Pressure(
         return PATIENCE_SEGMENTS * segmentBytes;
     }
 
+    /**
+     * Returns what a compaction of these upper runs may write for scans, at any write rate: what an
+     * idle store would write for them, and a few segments more.
+     */
+    double rewriteBytesMax(long upperBytes) {
+        return patienceBytes() + upperBytes / SHARE_WHEN_IDLE;
+    }
+
     /** Returns the garbage above which writers are throttled. A compaction is long due by then. */
     double garbageLimit(long liveBytes) {
         return Math.max((1 + SHARE_WHEN_IDLE) * liveBytes, 2.0 * patienceBytes() - segmentBytes);

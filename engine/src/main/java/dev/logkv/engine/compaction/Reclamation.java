@@ -35,13 +35,13 @@ final class Reclamation {
     private static final double PRICE_MAX = 100;
 
     /** A scan's seek in one run is worth writing this many bytes, which takes about as long. */
-    private static final long BYTES_PER_SEEK = 32;
+    private static final long BYTES_PER_SEEK = 512;
 
     /**
-     * The same up to a few segments in all. Queues and leaderboards are that small, and their scans
-     * meet the same hot keys in each run.
+     * Its worth above {@link Pressure#rewriteBytesMax}. It is lower, so that scans do not make a
+     * large store rewrite itself after every flush.
      */
-    private static final long BYTES_PER_HOT_SEEK = 512;
+    private static final long BYTES_PER_SEEK_MIN = 32;
 
     private record Option(double gain, long cost, Supplier<Plan> step) {
 
@@ -145,9 +145,10 @@ final class Reclamation {
      */
     private double readGain() {
         double seeks = (double) input.scans() * Math.max(0, tree.runs().size() - 1);
-        double hot = Math.min(seeks * BYTES_PER_HOT_SEEK, (double) pressure.patienceBytes());
-        double quiet = pressure.isQuiet() ? Tree.bytesOf(tree.upper()) / pressure.share() : 0;
-        return Math.max(seeks * BYTES_PER_SEEK, hot) + quiet;
+        long upperBytes = Tree.bytesOf(tree.upper());
+        double saved = Math.min(seeks * BYTES_PER_SEEK, pressure.rewriteBytesMax(upperBytes));
+        double quiet = pressure.isQuiet() ? upperBytes / pressure.share() : 0;
+        return Math.max(seeks * BYTES_PER_SEEK_MIN, saved) + quiet;
     }
 
     /** Returns the balance of a compaction of all upper runs into the bottom level. */

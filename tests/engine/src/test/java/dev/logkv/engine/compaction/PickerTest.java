@@ -107,6 +107,17 @@ final class PickerTest {
     }
 
     @Test
+    void pick_scansOfALargeStoreWithLargeUpperRuns_compactAsSoonAsTheyPay() throws IOException {
+        tree.close();
+        tree = new TreeFixture(100, 2);
+        bottomOf(1_000);
+        flush(1_000, 400);
+        flushEnds(1_400);
+        assertThat(pickAfter(20)).isEqualTo(new Plan.Nothing());
+        assertThat(levelOf(pickAfter(500))).isEqualTo(Version.BOTTOM);
+    }
+
+    @Test
     void runDebt_levelHasMoreThanTwiceItsRuns_growsWithThem() throws IOException {
         bottomOf(20);
         List<Double> debts = new ArrayList<>();
