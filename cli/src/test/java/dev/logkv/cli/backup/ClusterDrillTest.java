@@ -64,7 +64,7 @@ class ClusterDrillTest {
         Instant until = Instant.MAX;
         for (Process node : nodes) {
             Matcher line =
-                    Pattern.compile("FLUSHALL at .* --until ([^']+)'").matcher(site.output(node));
+                    Pattern.compile("FLUSHALL at .* --until (\\S+)").matcher(site.output(node));
             until =
                     line.find()
                             ? Collections.min(List.of(until, Instant.parse(line.group(1))))
