@@ -23,8 +23,8 @@ final class LogKVEngine implements Engine {
     private static final long POLL_NANOS = 20_000_000;
 
     /**
-     * How long a store must stay idle to count as settled. It notices that writes have ended within
-     * two seconds, and may only then start a compaction.
+     * How long a store must stay idle to count as settled. It notices the end of its first burst of
+     * writes within two seconds, and may only then start a compaction.
      */
     static final Duration WATCH = Duration.ofMillis(2_300);
 

@@ -93,10 +93,11 @@ public record Pressure(
 
     /**
      * Returns what a compaction of these upper runs may write for scans, at any write rate: what an
-     * idle store would write for them, and a few segments more.
+     * idle store would write for them, and a few segments more. On a short disk the compaction may
+     * omit runs, so they do not count.
      */
     double rewriteBytesMax(long upperBytes) {
-        return patienceBytes() + upperBytes / SHARE_WHEN_IDLE;
+        return patienceBytes() + (isShort ? 0 : upperBytes / SHARE_WHEN_IDLE);
     }
 
     /** Returns the garbage above which writers are throttled. A compaction is long due by then. */

@@ -115,6 +115,18 @@ final class PickerTest {
         flushEnds(1_400);
         assertThat(pickAfter(20)).isEqualTo(new Plan.Nothing());
         assertThat(levelOf(pickAfter(500))).isEqualTo(Version.BOTTOM);
+
+        var shortDisk = new Pressure(tree.shape.tableBytes(), Pressure.FULL_SPEED, 0, true, 0, 0);
+        var input =
+                new PickerInput(
+                        0,
+                        UNMEASURED,
+                        shortDisk,
+                        TreeFixture.NO_LOG,
+                        ManualCompaction.NONE,
+                        Long.MAX_VALUE,
+                        500);
+        assertThat(tree.picker.pick(tree.version, input)).isEqualTo(new Plan.Nothing());
     }
 
     @Test
