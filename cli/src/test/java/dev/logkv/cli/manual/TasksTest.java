@@ -42,9 +42,15 @@ class TasksTest {
             ... FLUSHALL ...
             undo.md#find-the-time
             undo.md#roll-a-server-back
-            $ redis-cli -p 7001 del order:1 cart:1
-            (integer) 2
+            $ redis-cli -p 7001 del cart:1
+            (integer) 1
+            $ redis-cli -p 7001 set order:1 wrong ex 100000
+            OK
             undo.md#copy-single-keys-back
+            $ redis-cli -p 7001 get order:1
+            "paid"
+            $ redis-cli -p 7001 ttl order:1
+            (integer) -1
             $ redis-cli -p 7001 expiretime cart:1
             (integer) 4000000000
             sizing.md#measure-the-live-data
