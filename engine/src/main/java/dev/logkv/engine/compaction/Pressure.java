@@ -92,12 +92,12 @@ public record Pressure(
     }
 
     /**
-     * Returns what a compaction of these upper runs may write for scans, at any write rate: what an
-     * idle store would write for them, and a few segments more. On a short disk the compaction may
-     * omit runs, so they do not count.
+     * Returns what a compaction of these upper runs may write for scans: a few segments, and what
+     * an idle store would write for those runs. A quiet store counts that part without any scans,
+     * and on a short disk the compaction may omit runs.
      */
     double rewriteBytesMax(long upperBytes) {
-        return patienceBytes() + (isShort ? 0 : upperBytes / SHARE_WHEN_IDLE);
+        return patienceBytes() + (isQuiet() || isShort ? 0 : upperBytes / SHARE_WHEN_IDLE);
     }
 
     /** Returns the garbage above which writers are throttled. A compaction is long due by then. */

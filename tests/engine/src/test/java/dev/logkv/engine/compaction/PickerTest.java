@@ -130,6 +130,19 @@ final class PickerTest {
     }
 
     @Test
+    void pick_scansOfAQuietStore_countItsUpperRunsOnce() throws IOException {
+        tree.close();
+        tree = new TreeFixture(100, 2);
+        bottomOf(1_000);
+        flush(1_000, 150);
+        flushEnds(1_150);
+        PickerInput quiet =
+                tree.input(
+                        new long[] {sequence}, 0, true, ManualCompaction.NONE, Long.MAX_VALUE, 500);
+        assertThat(tree.picker.pick(tree.version, quiet)).isEqualTo(new Plan.Nothing());
+    }
+
+    @Test
     void runDebt_levelHasMoreThanTwiceItsRuns_growsWithThem() throws IOException {
         bottomOf(20);
         List<Double> debts = new ArrayList<>();
