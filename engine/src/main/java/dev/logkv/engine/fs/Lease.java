@@ -53,7 +53,7 @@ final class Lease implements AutoCloseable {
     /** The leases of other machines that are no longer renewed. */
     private final List<LeaseFile> silent;
 
-    private final String name = LeaseFile.PREFIX + UUID.randomUUID();
+    private final String name;
 
     private volatile Path directory;
 
@@ -70,6 +70,8 @@ final class Lease implements AutoCloseable {
         this.inode = inode;
         this.isShared = isShared;
         this.silent = silent;
+        // Only a shared lease has a file, and a process's first random UUID is slow.
+        this.name = LeaseFile.PREFIX + (isShared ? UUID.randomUUID() : new UUID(0, 0));
     }
 
     /**

@@ -22,9 +22,14 @@ final class PreloaderTest {
     private static final Path LIST =
             Path.of("src/main/resources/dev/logkv/engine/task", Preloader.LIST);
 
-    /** The classes that an open store does not need, or that take too long. */
+    /**
+     * The classes that an open store does not need, or that take too long. Opening a typed bucket
+     * initializes the last two.
+     */
     private static final Pattern OMITTED =
-            Pattern.compile("\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded");
+            Pattern.compile(
+                    "\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded"
+                            + "|index\\.Rows$|typed\\.Schemas$");
 
     /** JDK classes that a small program first meets in a flush or a read. */
     private static final List<String> OTHERS =
