@@ -86,7 +86,9 @@ class ColdReadsTest {
                 reads.add(disk.ownDiskReads() - before);
             }
             assertThat(reads.get(1)).isGreaterThan(reads.getFirst() / 2);
-            assertThat(reads.getLast()).isLessThan(reads.getFirst() / 4);
+            // The doorkeeper forgets the blocks of an overfull set: up to a third, depending on the
+            // file's id, and so on the tests that ran before.
+            assertThat(reads.getLast()).isLessThan(reads.getFirst() / 2);
         }
     }
 
