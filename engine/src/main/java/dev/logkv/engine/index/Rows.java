@@ -84,6 +84,9 @@ public final class Rows {
 
     private Rows() {}
 
+    /** Initializes this class and the codecs that it uses, which is too slow for the preloader. */
+    public static void initialize() {}
+
     /** Returns the recorded codecs of a bucket, or null if it was never opened as a typed one. */
     public static @Nullable CodecRow codecsOf(LogKV db, String bucket) {
         Bucket types = db.findBucket(TypedBuckets.TYPES);

@@ -2,12 +2,19 @@ package dev.logkv.engine.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
+import dev.logkv.engine.index.Rows;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ConstantDescs;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +22,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the list of {@link Preloader}, or with {@code -Dlogkv.manual.update=true} rewrites it. */
 final class PreloaderTest {
@@ -31,12 +41,16 @@ final class PreloaderTest {
                     "\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded"
                             + "|index\\.Rows$|typed\\.Schemas$");
 
-    /** JDK classes that a small program first meets in a flush or a read. */
+    /**
+     * JDK classes that a small program first meets in a flush, a read or a checkpoint. The
+     * initializer of {@code Security} also needs a file descriptor.
+     */
     private static final List<String> OTHERS =
             List.of(
                     "java.lang.ScopedValue$Cache",
                     "java.lang.ScopedValue$Snapshot",
                     "java.lang.System$Logger$Level",
+                    "java.security.Security",
                     "java.util.Collections$ReverseComparator",
                     "java.util.Collections$ReverseComparator2",
                     "java.util.Formatter",
@@ -75,6 +89,36 @@ final class PreloaderTest {
         assertThat(Files.readAllLines(LIST))
                 .as("run ./dev test PreloaderTest -Dlogkv.manual.update=true")
                 .containsExactlyElementsOf(names);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void open_inNewLoader_initializesRowsOnlyIfABucketIsTyped(boolean isTyped, @TempDir Path store)
+            throws Exception {
+        try (LogKV db = LogKV.open(store)) {
+            if (isTyped) {
+                db.bucket("users", KeyCodec.ofString(), Codec.ofString(), List.of());
+            }
+        }
+        var engine = new FreshEngine(); // not closed: its threads may still load classes
+        Method open = engine.loadClass(LogKV.class.getName()).getMethod("open", Path.class);
+
+        try (var _ = (AutoCloseable) open.invoke(null, store)) {
+            assertThat(engine.hasLoaded(Rows.class)).isEqualTo(isTyped);
+        }
+    }
+
+    /** Loads the engine again, as a new process does. */
+    private static final class FreshEngine extends URLClassLoader {
+        FreshEngine() {
+            super(
+                    new URL[] {LogKV.class.getProtectionDomain().getCodeSource().getLocation()},
+                    ClassLoader.getPlatformClassLoader());
+        }
+
+        boolean hasLoaded(Class<?> type) {
+            return findLoadedClass(type.getName()) != null;
+        }
     }
 
     private static boolean hasAllocatingInitializer(ClassModel type) {
