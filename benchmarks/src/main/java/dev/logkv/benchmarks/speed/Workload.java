@@ -9,7 +9,10 @@ enum Workload {
     GET(15, 20, 60),
     SCAN(15, 20, 50),
     SET(24, 56, 80),
-    MIX(15, 45, 44),
+
+    /** A compaction comes about every 90 slices, and costs as much as 7 of them. */
+    MIX(15, 45, 180),
+
     CLUSTER(8, 24, 28);
 
     final int coldSlices;
