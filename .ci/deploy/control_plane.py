@@ -53,7 +53,9 @@ def start_control_plane():
     options = ["--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0"]
     start("controllers", "kube-controller-manager", *options, f"--controllers={CONTROLLERS}", "--root-ca-file=tls/ca.crt",
           "--flex-volume-plugin-dir=plugins")
-    start("scheduler", "kube-scheduler", *options)
+    # The scheduler can reject a pod from a stale copy of a claim that was just bound. No further event arrives,
+    # and by default it tries again only after five minutes.
+    start("scheduler", "kube-scheduler", *options, "--pod-max-in-unschedulable-pods-duration=1s")
 
     change(NAMESPACE, "PATCH", {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
     for number, zone in enumerate("aaabbc"):
