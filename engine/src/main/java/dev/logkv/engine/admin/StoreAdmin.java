@@ -7,6 +7,7 @@ import dev.logkv.Verification;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
@@ -15,7 +16,6 @@ import dev.logkv.engine.version.NodeMarker;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
@@ -63,7 +63,7 @@ public final class StoreAdmin {
                 new DiskFileSystem(),
                 new ThreadScheduler("logkv-admin-"),
                 InstantSource.system(),
-                new SecureRandom());
+                Entropy::nextLong);
     }
 
     /** See {@link dev.logkv.LogKV#verify}. */

@@ -9,13 +9,13 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ public final class BackupRepository {
     private static BackupRepository real(RepositorySite site) {
         var scheduler = new ThreadScheduler("logkv-backup-");
         return new BackupRepository(
-                new DiskFileSystem(), scheduler, InstantSource.system(), new SecureRandom(), site);
+                new DiskFileSystem(), scheduler, InstantSource.system(), Entropy::nextLong, site);
     }
 
     /** See {@link Backup#adopting}. */

@@ -3,6 +3,7 @@ package dev.logkv.engine.backup;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.fs.Entropy;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ final class HeadChain {
 
     private final ObjectStore objects;
     private final BackupStorage storage;
-    private final UUID writer = UUID.randomUUID();
+    private final UUID writer = Entropy.uuid();
     private Link current = Link.NONE;
     private @Nullable Link pending;
     private boolean isFenced;

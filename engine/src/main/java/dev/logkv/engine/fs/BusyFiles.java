@@ -9,7 +9,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
@@ -47,8 +46,7 @@ final class BusyFiles {
             Files.delete(file);
         } catch (AccessDeniedException e) {
             PENDING.add(
-                    Files.move(
-                            file, sibling.resolveSibling(UUID.randomUUID() + SUFFIX), ATOMIC_MOVE));
+                    Files.move(file, sibling.resolveSibling(Entropy.uuid() + SUFFIX), ATOMIC_MOVE));
         }
     }
 

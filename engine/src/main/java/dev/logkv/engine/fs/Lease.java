@@ -71,7 +71,7 @@ final class Lease implements AutoCloseable {
         this.isShared = isShared;
         this.silent = silent;
         // Only a shared lease has a file, and a process's first random UUID is slow.
-        this.name = LeaseFile.PREFIX + (isShared ? UUID.randomUUID() : new UUID(0, 0));
+        this.name = LeaseFile.PREFIX + (isShared ? Entropy.uuid() : new UUID(0, 0));
     }
 
     /**

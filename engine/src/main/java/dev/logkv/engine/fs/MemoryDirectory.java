@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of a {@link MemoryFileSystem}. */
@@ -88,7 +87,7 @@ final class MemoryDirectory implements Directory {
             if (content.files.containsKey(name)) {
                 throw new FileAlreadyExistsException(name);
             }
-            Path unnamed = ground.resolve("logkv-" + UUID.randomUUID());
+            Path unnamed = ground.resolve("logkv-" + Entropy.uuid());
             FileChannel channel =
                     FileChannel.open(
                             unnamed,

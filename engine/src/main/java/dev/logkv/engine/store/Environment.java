@@ -2,12 +2,12 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Options;
 import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.task.Preloader;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 
@@ -54,7 +54,7 @@ public record Environment(
                 new ThreadScheduler(
                         "logkv-" + name + "-", shared.threads(), options.stallTimeout().toMillis()),
                 InstantSource.system(),
-                () -> Entropy.SOURCE.nextLong(),
+                Entropy::nextLong,
                 shared.memory(),
                 shared.reads());
     }
@@ -62,10 +62,5 @@ public record Environment(
     /** Returns the clock by which entries expire. {@link #clock} stands for the system clock. */
     InstantSource expiryClock(Options options) {
         return options.expiryClock().equals(InstantSource.system()) ? clock : options.expiryClock();
-    }
-
-    /** A lazy holder: creating a {@code SecureRandom} takes longer than opening a small store. */
-    private static final class Entropy {
-        static final SecureRandom SOURCE = new SecureRandom();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
-import dev.logkv.engine.index.Rows;
+import dev.logkv.engine.typed.RecordCodec;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
@@ -38,19 +38,19 @@ final class PreloaderTest {
      */
     private static final Pattern OMITTED =
             Pattern.compile(
-                    "\\.(admin|tool)\\.|\\$Entropy|FlightEvents|Recorder\\$Loaded"
+                    "\\.(admin|tool)\\.|FlightEvents|Recorder\\$Loaded"
                             + "|index\\.Rows$|typed\\.Schemas$");
 
     /**
-     * JDK classes that a small program first meets in a flush, a read or a checkpoint. The
-     * initializer of {@code Security} also needs a file descriptor.
+     * JDK classes that a small program first meets in a flush, a read or a checkpoint. A class
+     * whose initializer opens a file must not be listed, because the preloader would break it
+     * during a shortage of file descriptors.
      */
     private static final List<String> OTHERS =
             List.of(
                     "java.lang.ScopedValue$Cache",
                     "java.lang.ScopedValue$Snapshot",
                     "java.lang.System$Logger$Level",
-                    "java.security.Security",
                     "java.util.Collections$ReverseComparator",
                     "java.util.Collections$ReverseComparator2",
                     "java.util.Formatter",
@@ -104,7 +104,8 @@ final class PreloaderTest {
         Method open = engine.loadClass(LogKV.class.getName()).getMethod("open", Path.class);
 
         try (var _ = (AutoCloseable) open.invoke(null, store)) {
-            assertThat(engine.hasLoaded(Rows.class)).isEqualTo(isTyped);
+            // Loading Rows is not enough. Only its static initializer loads this codec.
+            assertThat(engine.hasLoaded(RecordCodec.class)).isEqualTo(isTyped);
         }
     }
 
