@@ -2,17 +2,14 @@ package dev.logkv.engine.fs;
 
 import dev.logkv.LogKVException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The source of random ids. It is created at its first use, because that takes longer than opening
- * a small store. If that fails, the call throws {@link LogKVException.Io}, and the next call tries
- * again. Thread-safe.
+ * a small store. If no file descriptor is free then, the call throws {@link LogKVException.Io}, and
+ * the next call tries again. Thread-safe.
  */
 public final class Entropy {
 
@@ -27,30 +24,19 @@ public final class Entropy {
 
     /** Returns a random UUID of version 4. */
     public static UUID uuid() {
-        var _ = source(); // the JDK's own source needs the same file
+        var _ = source(); // the JDK's own source needs a descriptor too
         return UUID.randomUUID();
     }
 
     private static synchronized SecureRandom source() {
         if (source == null) {
-            checkSecurityFileOpens();
+            try {
+                DescriptorProbe.check();
+            } catch (IOException e) {
+                throw new LogKVException.Io("cannot generate a random id: " + e.getMessage(), e);
+            }
             source = new SecureRandom();
         }
         return source;
-    }
-
-    /**
-     * The static initializer of the JDK's {@code Security} reads this file. If no file descriptor
-     * is free then, the whole process has no TLS and no digests until it exits.
-     */
-    private static void checkSecurityFileOpens() {
-        Path file = Path.of(System.getProperty("java.home", ""), "conf/security/java.security");
-        try {
-            Files.newInputStream(file).close();
-        } catch (NoSuchFileException e) {
-            // This runtime keeps its settings elsewhere.
-        } catch (IOException e) {
-            throw new LogKVException.Io("cannot generate a random id: " + e.getMessage(), e);
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Options;
 import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.fs.DescriptorProbe;
 import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
@@ -48,7 +49,7 @@ public record Environment(
      */
     public static Environment real(FileSystem fileSystem, String name, Options options) {
         StoreResources shared = StoreResources.of(options.resources());
-        Preloader.start(shared.threads());
+        Preloader.start(shared.threads(), DescriptorProbe::isAnyFree);
         return new Environment(
                 fileSystem,
                 new ThreadScheduler(

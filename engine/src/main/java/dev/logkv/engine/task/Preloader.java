@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Initializes the engine's classes in the background, once per class loader.
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A class whose static initializer has run out of memory stays unusable until the JVM exits.
  * Most classes are first needed by the first flush or compaction, which may come hours later and
  * during a shortage. The resource {@value #LIST} names those whose initializers allocate; a test
- * generates it.
+ * generates it. Some of them also open files, so the work waits while no file descriptor is free.
  */
 public final class Preloader implements Scheduler.Step {
 
@@ -22,14 +23,18 @@ public final class Preloader implements Scheduler.Step {
 
     private static final AtomicBoolean HAS_STARTED = new AtomicBoolean();
 
+    private final BooleanSupplier isDescriptorFree;
     private boolean isDue;
 
-    private Preloader() {}
+    Preloader(BooleanSupplier isDescriptorFree) {
+        this.isDescriptorFree = isDescriptorFree;
+    }
 
     /** Schedules the work on a pool, unless an earlier call has. */
-    public static void start(EngineThreads threads) {
+    public static void start(EngineThreads threads, BooleanSupplier isDescriptorFree) {
         if (!HAS_STARTED.get()) {
-            new ThreadScheduler("logkv-", threads).start("preload", new Preloader());
+            new ThreadScheduler("logkv-", threads)
+                    .start("preload", new Preloader(isDescriptorFree));
             HAS_STARTED.set(true);
         }
     }
@@ -42,6 +47,9 @@ public final class Preloader implements Scheduler.Step {
         }
         try (InputStream list = Preloader.class.getResourceAsStream(LIST)) {
             OutOfMemory.checkReserve();
+            if (!isDescriptorFree.getAsBoolean()) {
+                return DELAY_MILLIS;
+            }
             if (list != null) {
                 new String(list.readAllBytes(), StandardCharsets.UTF_8)
                         .lines()

@@ -1,18 +1,22 @@
 package dev.logkv.engine.fs;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.build.ChildJvm;
 import java.io.File;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
-import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -28,10 +32,10 @@ final class EntropyTest {
             throws Exception {
         LogKV.open(temp.resolve("store")).close(); // opening it again needs no random id
         String classPath = engineJar(temp) + File.pathSeparator + location(Application.class);
-        List<String> limit = List.of("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh");
 
         try (var child =
-                ChildJvm.start(limit, classPath, Application.class, List.of(), temp.toString())) {
+                ChildJvm.start(
+                        List.of(), classPath, Application.class, List.of(), temp.toString())) {
             assertThat(child.limited(child::lines))
                     .satisfiesExactly(
                             line -> assertThat(line).startsWith("cannot generate a random id"),
@@ -62,27 +66,39 @@ final class EntropyTest {
 
     /** Asks for a checkpoint during a shortage of descriptors, and again after it. */
     static final class Application {
-        public static void main(String[] arguments) throws Exception {
+        private static final int RLIMIT_NOFILE = 7;
+
+        public static void main(String[] arguments) throws Throwable {
             Path checkpoint = Path.of(arguments[0], "checkpoint");
+            MethodHandle setLimit = function("setrlimit");
+            MemorySegment usual = Arena.global().allocate(JAVA_LONG, 2);
+            call(function("getrlimit"), usual);
+            MemorySegment none =
+                    Arena.global().allocateFrom(JAVA_LONG, 0, usual.getAtIndex(JAVA_LONG, 1));
             try (LogKV db = LogKV.open(Path.of(arguments[0], "store"))) {
-                List<InputStream> streams = new ArrayList<>();
-                try {
-                    while (true) {
-                        streams.add(new FileInputStream("/dev/null"));
-                    }
-                } catch (FileNotFoundException _) {
-                    // No descriptor is left.
-                }
+                call(setLimit, none);
                 try {
                     db.checkpoint(checkpoint);
                 } catch (LogKVException.Io e) {
                     System.out.println(e.getMessage());
                 }
-                for (InputStream stream : streams) {
-                    stream.close();
-                }
+                call(setLimit, usual);
                 db.checkpoint(checkpoint);
                 System.out.println(MessageDigest.getInstance("SHA-256").getAlgorithm());
+            }
+        }
+
+        @SuppressWarnings("restricted")
+        private static MethodHandle function(String name) {
+            Linker linker = Linker.nativeLinker();
+            return linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow(name),
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+        }
+
+        private static void call(MethodHandle function, MemorySegment limits) throws Throwable {
+            if ((int) function.invokeExact(RLIMIT_NOFILE, limits) != 0) {
+                throw new AssertionError("cannot read or set the limit of open files");
             }
         }
     }

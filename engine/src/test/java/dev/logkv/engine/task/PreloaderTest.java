@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,11 +42,7 @@ final class PreloaderTest {
                     "\\.(admin|tool)\\.|FlightEvents|Recorder\\$Loaded"
                             + "|index\\.Rows$|typed\\.Schemas$");
 
-    /**
-     * JDK classes that a small program first meets in a flush, a read or a checkpoint. A class
-     * whose initializer opens a file must not be listed, because the preloader would break it
-     * during a shortage of file descriptors.
-     */
+    /** JDK classes that a small program first meets in a flush, a read or a checkpoint. */
     private static final List<String> OTHERS =
             List.of(
                     "java.lang.ScopedValue$Cache",
@@ -89,6 +86,17 @@ final class PreloaderTest {
         assertThat(Files.readAllLines(LIST))
                 .as("run ./dev test PreloaderTest -Dlogkv.manual.update=true")
                 .containsExactlyElementsOf(names);
+    }
+
+    @Test
+    void run_withoutFreeDescriptor_waitsForOne() {
+        var isFree = new AtomicBoolean();
+        var preloader = new Preloader(isFree::get);
+        long delay = preloader.run();
+
+        assertThat(preloader.run()).isEqualTo(delay).isNotEqualTo(Scheduler.DONE);
+        isFree.set(true);
+        assertThat(preloader.run()).isEqualTo(Scheduler.DONE);
     }
 
     @ParameterizedTest
