@@ -2,13 +2,9 @@ package dev.logkv;
 
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.typed.BucketSource;
-import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * {@link StackOverflowError}, a write may still become visible. Any other exception means that
  * nothing was written.
  */
-public interface Bucket {
+public interface Bucket extends BucketReader {
 
     /** Returns the bucket's name, which is empty for the default bucket. */
     String name();
@@ -80,91 +76,6 @@ public interface Bucket {
      */
     default void put(byte[] key, byte[] value, Instant expiry, Durability durability) {
         throw new UnsupportedOperationException("put until an instant");
-    }
-
-    /** Returns a copy of the value, or null if the key is absent. */
-    byte @Nullable [] get(byte[] key);
-
-    /** Returns a key's entry, including its expiry, or null if the key is absent. */
-    default @Nullable Entry entry(byte[] key) {
-        Entry found = ceiling(key);
-        return found != null && Arrays.equals(found.key(), key) ? found : null;
-    }
-
-    /** Returns the entry with the least key, or null if the bucket is empty. */
-    default @Nullable Entry first() {
-        return first(Range.all());
-    }
-
-    /** Returns the entry with the greatest key, or null if the bucket is empty. */
-    default @Nullable Entry last() {
-        return first(Range.all().reversed());
-    }
-
-    /** Returns the first entry of a range in its scan direction, or null if there is none. */
-    default @Nullable Entry first(Range range) {
-        try (Cursor cursor = scan(range.limit(Math.min(1, range.limit())))) {
-            return cursor.next() ? new Entry(cursor.key(), cursor.value(), cursor.expiry()) : null;
-        }
-    }
-
-    /**
-     * Returns the entry with the greatest key less than or equal to the given key, or null if there
-     * is none.
-     */
-    default @Nullable Entry floor(byte[] key) {
-        return first(Range.to(Range.all().after(key).from()).reversed());
-    }
-
-    /**
-     * Returns the entry with the least key greater than or equal to the given key, or null if there
-     * is none.
-     */
-    default @Nullable Entry ceiling(byte[] key) {
-        return first(Range.from(key));
-    }
-
-    /**
-     * Returns copies of the values of several keys, in the order of {@code keys}, with null for
-     * each absent key. All values are read at the same point in time. If the store exceeds memory,
-     * the disk reads run in parallel.
-     */
-    List<byte @Nullable []> getAll(List<byte[]> keys);
-
-    /**
-     * Like {@link #getAll}, but never waits for the disk, and copies only short values. An event
-     * loop can thus look up the keys of many requests together, and pass those that are on disk to
-     * other threads. The result has one element for each key, in the order of {@code keys}.
-     */
-    default List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
-        return Peeks.oneByOne(keys, valueBytesMax, this::get);
-    }
-
-    /**
-     * Applies a function to a value without copying it (a zero-copy read). The call allocates only
-     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. A value in
-     * a compressed block is decompressed to the heap first.
-     *
-     * @param reader receives the value as a read-only memory segment, which is valid only until the
-     *     function returns. Concurrent calls of this method run the function concurrently. It
-     *     should not write to the store. See {@link Cursor} for further restrictions on the memory
-     *     segment
-     * @return the result of the function, or null if the key is absent, in which case the function
-     *     is not called
-     * @throws LogKVException.Io if the value cannot be read from disk, regardless of what the
-     *     function returned or threw
-     */
-    <R extends @Nullable Object> @Nullable R read(
-            byte[] key, Function<? super MemorySegment, ? extends R> reader);
-
-    /**
-     * Reads a value like {@link #read(byte[], Function)}, but also treats it as absent if it
-     * expires at or before an instant. This serves a caller whose time is ahead of the {@linkplain
-     * Options.Builder#expiryClock expiry clock}; an earlier instant reveals no expired value.
-     */
-    default <R extends @Nullable Object> @Nullable R read(
-            byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
-        throw new UnsupportedOperationException("read at an instant");
     }
 
     /**
@@ -402,12 +313,6 @@ public interface Bucket {
     default long estimateCount(Range range) {
         throw new UnsupportedOperationException("estimateCount");
     }
-
-    /**
-     * Returns a cursor over the entries of a range at this point in time. It does not see later
-     * writes. The caller must close it.
-     */
-    Cursor scan(Range range);
 
     /**
      * Returns a live, thread-safe map view of this bucket. The map reads and writes the bucket

@@ -8,6 +8,7 @@ import dev.logkv.engine.typed.RecordCodec;
 import dev.logkv.engine.typed.Scalars;
 import dev.logkv.engine.typed.SealedCodec;
 import java.lang.invoke.MethodHandles;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,6 +93,11 @@ public interface Codec<T> {
         return CollectionCodec.ofSet(elements);
     }
 
+    /** Returns a codec for sets of enum constants, with the encoding of {@link #ofSet}. */
+    static <E extends Enum<E>> Codec<EnumSet<E>> ofEnumSet(Class<E> type) {
+        return CollectionCodec.ofEnumSet(type);
+    }
+
     /**
      * Returns a codec for maps. Keys and values may be null. Decoded maps are unmodifiable, and do
      * not keep the order of the original.
@@ -101,15 +107,11 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a positional codec for a record whose components have built-in types: {@code short},
-     * {@code int}, {@code long}, {@code float}, {@code double}, {@code boolean} and their wrappers,
-     * {@link String}, {@code byte[]}, {@link java.util.UUID}, {@link java.math.BigInteger}, {@link
-     * java.math.BigDecimal}, {@link java.time.Instant}, {@link java.time.LocalDate}, {@link
-     * java.time.LocalTime}, {@link java.time.LocalDateTime}, {@link java.time.OffsetDateTime},
-     * {@link java.time.Duration}, enums, records, sealed interfaces of records, and arrays, {@link
-     * List}, {@link Set}, {@link Map} and {@link java.util.Optional} of any of these. Components
-     * are stored by position. For a record that may evolve, use {@link
-     * #ofNamedRecord(MethodHandles.Lookup, Class)}.
+     * Returns a positional codec for a record whose components have built-in types: the primitives
+     * and their wrappers, every type for which {@link KeyCodec} has a codec, records, sealed
+     * interfaces of records, and arrays, {@link List}, {@link Set}, {@link EnumSet}, {@link Map}
+     * and {@link java.util.Optional} of any of these. Components are stored by position. For a
+     * record that may evolve, use {@link #ofNamedRecord(MethodHandles.Lookup, Class)}.
      *
      * @see #ofRecord(MethodHandles.Lookup, Class, Map)
      */
@@ -137,7 +139,8 @@ public interface Codec<T> {
      * }</pre>
      *
      * <p>A stored value with more components than the record is rejected, because writing it back
-     * would lose them.
+     * would lose them. A {@link TypedBucket} reads such a value and keeps those components. It also
+     * reads an {@code int} as a {@code long}, and a {@code float} as a {@code double}.
      *
      * @param lookup the result of {@link MethodHandles#lookup()} in a class that can access the
      *     record and its nested records. No package has to be opened to this module
@@ -188,6 +191,9 @@ public interface Codec<T> {
      *   <li>Records are matched by their components and enums by their constants, so their classes
      *       can be renamed. An unknown constant is rejected.
      * </ul>
+     *
+     * <p>A {@link TypedBucket} also reads and keeps the components that a newer program added, and
+     * reads an {@code int} as a {@code long}, and a {@code float} as a {@code double}.
      *
      * @throws IllegalArgumentException if a component has no codec, if the lookup cannot access a
      *     record, or if a record declares a name twice

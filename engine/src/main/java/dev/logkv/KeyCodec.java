@@ -2,21 +2,29 @@ package dev.logkv;
 
 import dev.logkv.engine.typed.KeyTuple;
 import dev.logkv.engine.typed.MappedCodec;
+import dev.logkv.engine.typed.NullableCodec;
 import dev.logkv.engine.typed.ReversedCodec;
 import dev.logkv.engine.typed.Scalars;
+import dev.logkv.engine.typed.TextCodec;
 import dev.logkv.engine.typed.Times;
 import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Currency;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -58,6 +66,15 @@ public interface KeyCodec<T> extends Codec<T> {
     }
 
     /**
+     * Returns a codec for a part of a composite key that may be null. Null sorts first, or last if
+     * the result is {@linkplain #reversed reversed}, and equals itself in a unique index. It uses a
+     * different encoding.
+     */
+    default KeyCodec<T> nullable() {
+        return new NullableCodec<>(this);
+    }
+
+    /**
      * Returns a codec for another type, whose keys are converted to this codec's type and sort
      * accordingly. Exceptions of the functions propagate to the caller.
      *
@@ -84,6 +101,16 @@ public interface KeyCodec<T> extends Codec<T> {
      */
     static KeyCodec<byte[]> ofBytes() {
         return Scalars.BYTES;
+    }
+
+    /** Returns the codec for {@code byte} keys, in signed numeric order. */
+    static KeyCodec<Byte> ofByte() {
+        return Scalars.BYTE;
+    }
+
+    /** Returns the codec for {@code char} keys, in the order of their UTF-16 code units. */
+    static KeyCodec<Character> ofChar() {
+        return Scalars.CHAR;
     }
 
     /** Returns the codec for {@code short} keys, in signed numeric order. */
@@ -144,10 +171,48 @@ public interface KeyCodec<T> extends Codec<T> {
 
     /**
      * Returns the codec for dates with a time and an offset, which sort by their instant and then
-     * by their offset. The same instant with another offset is another key.
+     * by their offset. The same instant with another offset is another key, but the bounds of a
+     * {@link Query} compare only instants.
      */
     static KeyCodec<OffsetDateTime> ofOffsetDateTime() {
         return Times.OFFSET_DATE_TIME;
+    }
+
+    /**
+     * Returns the codec for dates with a time and a zone, which sort as in {@link
+     * #ofOffsetDateTime}. It stores the instant and the zone, so the local time follows a later
+     * change of the zone's rules.
+     */
+    static KeyCodec<ZonedDateTime> ofZonedDateTime() {
+        return Times.ZONED_DATE_TIME;
+    }
+
+    /** Returns the codec for months of a year, in chronological order. */
+    static KeyCodec<YearMonth> ofYearMonth() {
+        return Times.YEAR_MONTH;
+    }
+
+    /** Returns the codec for time zones, which sort by their ids. */
+    static KeyCodec<ZoneId> ofZoneId() {
+        return TextCodec.ZONE;
+    }
+
+    /** Returns the codec for currencies, which sort by their ISO 4217 codes. */
+    static KeyCodec<Currency> ofCurrency() {
+        return TextCodec.CURRENCY;
+    }
+
+    /**
+     * Returns the codec for locales, which sort by their language tags. It rejects a locale that no
+     * tag describes.
+     */
+    static KeyCodec<Locale> ofLocale() {
+        return TextCodec.LOCALE;
+    }
+
+    /** Returns the codec for URIs, which sort and are distinguished by their text. */
+    static KeyCodec<URI> ofUri() {
+        return TextCodec.URIS;
     }
 
     /** Returns the codec for durations, in signed numeric order. */
@@ -196,7 +261,8 @@ public interface KeyCodec<T> extends Codec<T> {
 
     /**
      * Returns a codec for composite keys that are records. Keys sort by the first component, then
-     * by the second, and so on. Components must not be null, and cannot be added later.
+     * by the second, and so on. Components cannot be added later, and must not be null unless their
+     * codec is {@link #nullable}.
      *
      * <pre>{@code
      * record Visit(String user, Instant at) {}

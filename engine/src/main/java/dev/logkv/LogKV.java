@@ -252,9 +252,11 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Opens a bucket with codecs and secondary indexes, creating it if it does not exist. Call it
      * once, and share the result.
      *
-     * <p>The store records the codecs. Later ones must be able to read what those have written: a
-     * record may evolve as its codec allows, for example. The store cannot tell two custom codecs
-     * apart, and then only checks that the first record can be decoded.
+     * <p>The store records the codecs. If they have changed, this first decodes every record and
+     * compares the indexes with them, and refuses codecs that would misread or reject one. A record
+     * may evolve as its codec allows, and a release that has added components can be rolled back.
+     * Any other change needs a {@link Migration}. The store cannot tell two custom codecs apart,
+     * and then only checks that the first record can be decoded.
      *
      * <p>Before this returns, it builds each index that is new, has a new version, or has missed a
      * write, unless the index is {@linkplain Index#deferred deferred}. An index misses the writes
@@ -273,8 +275,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @param keys the key codec, which determines the order of the records
      * @param values the value codec
      * @param indexes the indexes, with distinct names
-     * @throws IllegalArgumentException if the codecs cannot read the bucket; the message names them
-     *     and the recorded ones
+     * @throws IllegalArgumentException if the codecs cannot read the bucket; the message names the
+     *     component and the remedy, and nothing was recorded
      * @throws DuplicateKey if two records have the same key in a unique index. To change them, open
      *     the bucket with that index deferred
      */
@@ -283,6 +285,25 @@ public interface LogKV extends Bucket, AutoCloseable {
             KeyCodec<K> keys,
             Codec<V> values,
             List<? extends Index<? super V, ?>> indexes) {
+        return bucket(name, keys, values, indexes, List.of());
+    }
+
+    /**
+     * Opens a typed bucket like {@link #bucket(String, KeyCodec, Codec, List)}, and first converts
+     * its records if it has not had one of the migrations. Only the one with the least such number
+     * runs, and the bucket has then had them all. A new bucket needs none.
+     *
+     * @param migrations with distinct numbers. One may be left out once all stores have had it,
+     *     unless it is the last and its old codec has the same components as the new one
+     * @throws IllegalArgumentException also if a record cannot be converted, in which case none was
+     * @throws IllegalStateException if the store is read-only and needs a migration
+     */
+    default <K, V> TypedBucket<K, V> bucket(
+            String name,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            List<? extends Index<? super V, ?>> indexes,
+            List<Migration<V>> migrations) {
         throw new UnsupportedOperationException("typed bucket");
     }
 
@@ -357,6 +378,25 @@ public interface LogKV extends Bucket, AutoCloseable {
     default <T extends @Nullable Object, X extends Exception> T transact(
             Transaction.Body<T, X> body, Durability durability) throws X {
         throw new UnsupportedOperationException("transact");
+    }
+
+    /** Runs a transaction like {@link #transact(Transaction.Body)}, for a body without a result. */
+    default <X extends Exception> void update(Transaction.Action<X> body) throws X {
+        transact(withResult(body));
+    }
+
+    /** Runs a transaction like {@link #update(Transaction.Action)}, with the given durability. */
+    default <X extends Exception> void update(Transaction.Action<X> body, Durability durability)
+            throws X {
+        transact(withResult(body), durability);
+    }
+
+    private static <X extends Exception> Transaction.Body<Boolean, X> withResult(
+            Transaction.Action<X> body) {
+        return transaction -> {
+            body.run(transaction);
+            return true;
+        };
     }
 
     /**

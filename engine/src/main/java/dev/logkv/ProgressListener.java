@@ -15,8 +15,8 @@ public interface ProgressListener {
     ProgressListener NONE = (done, total) -> {};
 
     /**
-     * Called when the operation has read more data. {@link TypedBucket#buildIndexes} counts records
-     * instead of bytes.
+     * Called when the operation has read more data. {@link TypedBucket#buildIndexes} and a {@link
+     * Migration} count records instead of bytes.
      *
      * @param bytesDone the number of bytes read so far
      * @param bytesTotal the total number of bytes to read

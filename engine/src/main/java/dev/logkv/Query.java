@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each bound narrows the range, and refers to the order of the key codec, whether or not the
- * query is reversed. Nothing is read until one of the methods from {@link #stream} on is called.
- * Each of these sees the records at one point in time. In a transaction, a record that the
- * transaction changes while the query runs is not returned a second time.
+ * query is reversed. A range over a {@linkplain KeyCodec#reversed reversed} part therefore starts
+ * at the greater value; the opposite throws {@link IllegalArgumentException}. The ends of a range
+ * compare times by their instants, whatever their offsets or zones.
+ *
+ * <p>Nothing is read until one of the methods from {@link #stream} on is called. Each of these sees
+ * the records at one point in time. In a transaction, a record that the transaction changes while
+ * the query runs is not returned a second time.
  *
  * <p>A query of an index throws {@link IllegalStateException} when it runs, if the index is not
  * {@linkplain TypedBucket#isBuilt built}, or has an entry that does not match its record. Only
@@ -60,7 +65,17 @@ public interface Query<Q, K, V> {
      * @throws IllegalArgumentException if the key codec is not a {@link TupleCodec}, or as for
      *     {@link TupleCodec#prefix}
      */
-    Query<Q, K, V> prefix(Object... components);
+    Query<Q, K, V> prefix(@Nullable Object... components);
+
+    /**
+     * Selects the records whose key is a text that starts with the given one. For a composite key,
+     * give the leading components, and last the start of a text: {@code startsWith("acme", "Jo")}.
+     *
+     * @throws IllegalArgumentException if the last component is not text, or as for {@link #prefix}
+     */
+    default Query<Q, K, V> startsWith(@Nullable Object... components) {
+        throw new UnsupportedOperationException("startsWith");
+    }
 
     /**
      * Selects the records whose composite key starts with these components or greater ones. For
@@ -69,14 +84,22 @@ public interface Query<Q, K, V> {
      *
      * @throws IllegalArgumentException as for {@link #prefix}
      */
-    Query<Q, K, V> fromPrefix(Object... components);
+    Query<Q, K, V> fromPrefix(@Nullable Object... components);
 
     /**
      * Selects the records whose composite key starts with components less than these.
      *
      * @throws IllegalArgumentException as for {@link #prefix}
      */
-    Query<Q, K, V> toPrefix(Object... components);
+    Query<Q, K, V> toPrefix(@Nullable Object... components);
+
+    /**
+     * Selects the records whose value meets a condition. Unlike a filter of the stream, it applies
+     * before a limit, and to pages, counts and deletions. It reads each record within the bounds.
+     */
+    default Query<Q, K, V> filter(Predicate<? super V> condition) {
+        throw new UnsupportedOperationException("filter");
+    }
 
     /** Returns this query in the opposite direction. A limit then counts from the other end. */
     Query<Q, K, V> reversed();
@@ -113,7 +136,7 @@ public interface Query<Q, K, V> {
     /** Returns the first record, or null if there is none. */
     @Nullable TypedEntry<K, V> first();
 
-    /** Counts the records by reading them. */
+    /** Counts what {@link #stream} returns. Without a {@link #filter}, it decodes no record. */
     long count();
 
     /**
@@ -134,7 +157,27 @@ public interface Query<Q, K, V> {
     /**
      * Atomically deletes the records. This takes constant time for all records of a bucket, and for
      * any range without a limit in a bucket without indexes. Otherwise it is one transaction that
-     * holds each deletion in memory, so delete millions of records in steps, with a {@link #limit}.
+     * holds each deletion in memory, and conflicts with writes to its range; see {@link
+     * #deleteInSteps}.
      */
     void delete();
+
+    /**
+     * Atomically deletes the records like {@link #delete}, but reads them, and returns their
+     * number.
+     */
+    default long deleteAndCount() {
+        throw new UnsupportedOperationException("deleteAndCount");
+    }
+
+    /**
+     * Deletes the records in many small transactions, and returns their number. It needs little
+     * memory, and other threads can write meanwhile. It deletes the records that the query selects
+     * at its start and still selects at their step. After a failure, the earlier steps remain.
+     *
+     * @throws IllegalStateException in a view of a transaction, a batch or a snapshot
+     */
+    default long deleteInSteps() {
+        throw new UnsupportedOperationException("deleteInSteps");
+    }
 }

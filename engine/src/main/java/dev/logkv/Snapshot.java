@@ -20,11 +20,21 @@ public interface Snapshot extends AutoCloseable {
     /** Returns the sequence number of the newest operation that this snapshot can see. */
     long sequence();
 
+    /** Returns all reads of a bucket at this snapshot. The result needs no closing. */
+    default BucketReader reader(Bucket bucket) {
+        return new BucketReaders.OfSnapshot(this, bucket);
+    }
+
     /** Returns a copy of a value in the default bucket, or null if the key is absent. */
     byte @Nullable [] get(byte[] key);
 
     /** Returns a copy of a value, or null if the key is absent. */
     byte @Nullable [] get(Bucket bucket, byte[] key);
+
+    /** Returns an entry with its expiry, or null if the key is absent. */
+    default @Nullable Entry entry(Bucket bucket, byte[] key) {
+        return reader(bucket).first(Range.of(key, Range.all().after(key).from()));
+    }
 
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);

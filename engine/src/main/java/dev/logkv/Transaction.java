@@ -60,6 +60,26 @@ public interface Transaction extends Batch, AutoCloseable {
         T run(Transaction transaction) throws X;
     }
 
+    /**
+     * The function that {@link LogKV#update} runs: a {@link Body} without a result.
+     *
+     * @param <X> the type of checked exception that it throws, if any
+     */
+    @FunctionalInterface
+    interface Action<X extends Exception> {
+
+        /** Reads and writes through the transaction, as {@link Body#run} does. */
+        void run(Transaction transaction) throws X;
+    }
+
+    /**
+     * Returns all reads of a bucket through this transaction. They see its writes, and are
+     * validated at its commit. Unlike a bucket's, its {@code peekAll} may wait for the disk.
+     */
+    default BucketReader reader(Bucket bucket) {
+        return new BucketReaders.OfTransaction(this, bucket);
+    }
+
     /** Returns a copy of a value in the default bucket, or null if the key is absent. */
     byte @Nullable [] get(byte[] key);
 

@@ -1,5 +1,7 @@
 package dev.logkv;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A codec for composite keys, which supports prefix scans over their leading parts. {@link
  * KeyCodec#ofRecord} and {@link KeyCodec#ofTuple} create instances, which are thread-safe if the
@@ -18,7 +20,7 @@ public interface TupleCodec<T> extends KeyCodec<T> {
      * @throws IllegalArgumentException if there are more parts than a key has, or if a part has the
      *     wrong type: a part for {@link KeyCodec#ofLong()} must be {@code 5L}, not {@code 5}
      */
-    byte[] prefix(Object... firstParts);
+    byte[] prefix(@Nullable Object... firstParts);
 
     /** Returns a codec for the reverse order, in which every part is reversed. */
     @Override

@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  * IllegalStateException} in a view of a transaction, a batch or a snapshot.
  *
  * <p>A typed bucket and its views are immutable, thread-safe and cheap, and need no closing. Keys
- * and values must not be null. Exceptions of codecs and index functions propagate to the caller.
- * Only LogKV implements this interface, and later releases may add methods.
+ * and values must not be null. Exceptions of codecs and index functions propagate to the caller. A
+ * record that cannot be decoded causes an {@link IllegalArgumentException} that names its key, and
+ * can still be replaced or deleted. Only LogKV implements this interface, and later releases may
+ * add methods.
  *
  * @param <K> the key type
  * @param <V> the value type
@@ -74,12 +76,37 @@ public interface TypedBucket<K, V> {
      */
     <I> Query<I, K, V> query(Index<? super V, I> index);
 
-    /** Stores a value under a key, replacing any existing value. */
+    /**
+     * Stores a value under a key, replacing any existing value. Like every write, it keeps the
+     * components that a later release has added to that value.
+     *
+     * @throws IllegalStateException if that is impossible, because the value changes an element of
+     *     a list or a set that has such components
+     */
     void put(K key, V value);
 
     /** Stores a value with an expiry, which also applies to its index entries. */
     default void put(K key, V value, Expiry expiry) {
         withExpiry(expiry).put(key, value);
+    }
+
+    /**
+     * Stores a value under the {@link #nextId}, and returns that key.
+     *
+     * @throws UnsupportedOperationException unless the key codec is {@link KeyCodec#ofLong}, or is
+     *     mapped from it
+     */
+    default K insert(V value) {
+        throw new UnsupportedOperationException("insert");
+    }
+
+    /**
+     * Returns an id that this bucket has not returned before, even if its record was deleted since.
+     * Ids ascend from 1, and skip the keys of a bucket whose keys are longs. Taking one is not part
+     * of a transaction, so it causes no conflict, and a rollback or a retry leaves a gap.
+     */
+    default long nextId() {
+        throw new UnsupportedOperationException("nextId");
     }
 
     /** Deletes a key. Deleting an absent key has no effect. {@link Query#delete} deletes many. */
@@ -159,7 +186,8 @@ public interface TypedBucket<K, V> {
 
     /**
      * Returns the changes to this bucket in a batch of a {@link ChangeFeed}, in order. Feeds do not
-     * report expiry. {@link ChangeFeed#only} restricts a feed to this bucket.
+     * report expiry. {@link ChangeFeed#only} restricts a feed to this bucket. A {@link Migration}
+     * appears as a put of each record, and converts the changes that were made before it.
      */
     List<TypedChange<K, V>> changes(ChangeBatch batch);
 

@@ -15,6 +15,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Year;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -226,12 +227,24 @@ class EverydayCodecTest {
         @RemovedComponents("fax")
         record Person(@FormerNames("mail") String email, byte[] photo, boolean active) {}
 
-        assertThat(Schemas.of(Codec.ofRecord(LOOKUP, All.class)))
+        enum Level {
+            LOW,
+            HIGH
+        }
+        record Noted(int count, Level level, Year year) {}
+        Codec<Year> years = KeyCodec.ofInt().map(Year::of, Year::getValue);
+        String noted =
+                "named(count:int{required}{tag=I},level:string{enum=HIGH/LOW}{tag=E},year:int{mapped}{tag=:Year})";
+
+        assertThat(Schemas.of(Codec.ofNamedRecord(LOOKUP, Noted.class, Map.of(Year.class, years))))
+                .hasToString(noted)
+                .isEqualTo(Schema.parse(noted));
+        assertThat(Schemas.of(Codec.ofRecord(LOOKUP, All.class)).plain())
                 .hasToString(
                         "record(a:short,b:float,c:date,d:time,e:dateTime,f:offsetDateTime,g:duration,"
                                 + "h:list(int),i:list(list(string)),j:set(string),k:map(string,decimal),"
                                 + "l:sealed(Dot:record,Group:record(members:list(up3))))");
-        assertThat(Schemas.of(Codec.ofNamedRecord(LOOKUP, Person.class)))
+        assertThat(Schemas.of(Codec.ofNamedRecord(LOOKUP, Person.class)).plain())
                 .hasToString(
                         "named(email:string,photo:bytes,active:boolean,fax:removed,mail:now(email))");
         assertThat(

@@ -126,7 +126,8 @@ class TupleCodecTest {
     void nullParts_areRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VISITS.encode(new Visit("ada", null)))
-                .withMessage("part 2 of a key is null; key parts must not be null");
+                .withMessage(
+                        "part 2 of a key is null; key parts must not be null, unless their codec is nullable()");
     }
 
     @Test

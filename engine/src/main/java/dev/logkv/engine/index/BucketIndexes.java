@@ -1,9 +1,11 @@
 package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
+import dev.logkv.Durability;
 import dev.logkv.Load;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *       or repaired store never had one.
  * </ul>
  *
- * <p>An index without the token is compared with the records before it is used again.
+ * <p>An index without the token is compared with the records before it is used again. So is one
+ * that was built for other codecs, since the same bytes may now decode to other values.
  *
  * <p>A new index must not miss a write that is under way. Its layout is therefore published first,
  * and the bucket's row of codecs is rewritten afterwards. Every typed transaction watches that row
@@ -70,6 +73,16 @@ final class BucketIndexes {
 
     private volatile boolean isDropped;
 
+    /** The recorded history, and in a read-only store the sequence number at which it was read. */
+    private volatile @Nullable History history;
+
+    private volatile long historyReadAt = -1;
+
+    /** Earlier sequence numbers may see records from before a migration. */
+    private volatile long migratedAt;
+
+    private final Ids ids = new Ids();
+
     BucketIndexes(TypedBuckets store, Bucket records) {
         this.store = store;
         this.host = store.host();
@@ -79,6 +92,7 @@ final class BucketIndexes {
         if (!host.isForReading()) {
             layout = new Layout(List.of(), !rows().isEmpty());
         }
+        reload();
     }
 
     Host host() {
@@ -113,6 +127,70 @@ final class BucketIndexes {
         return Rows.key(records.name(), index);
     }
 
+    /** Returns what is recorded about the bucket's schemas, or null if nothing is. */
+    @Nullable History history() {
+        if (host.isForReading() && historyReadAt != host.sequence(null)) {
+            reload();
+        }
+        return history;
+    }
+
+    /** Reads the history from the store. */
+    synchronized void reload() {
+        long sequence = host.sequence(null);
+        Bucket types = host.db().findBucket(TypedBuckets.TYPES);
+        History before = history;
+        History read = History.read(types == null ? null : host.unguarded(types), records.name());
+        if (before != null && read != null && before.migration() != read.migration()) {
+            migratedAt = sequence;
+        }
+        history = read;
+        historyReadAt = sequence;
+    }
+
+    /**
+     * Records a history. Each writer takes it after its lock or its watch, like the layout, so no
+     * write that follows was made under the earlier one.
+     */
+    synchronized void record(History next) {
+        long stamp = direct.writeLock();
+        history = next;
+        direct.unlockWrite(stamp);
+        try {
+            write(batch -> next.write(batch, types(), records.name()));
+        } finally {
+            reload();
+        }
+        if (next.isMigrating()) {
+            publish(List.of()); // their codecs are about to be wrong
+        }
+    }
+
+    /** Refuses a snapshot or a transaction that sees records from before a migration. */
+    void checkSequence(long sequence) {
+        if (sequence < migratedAt) {
+            throw new IllegalStateException(
+                    "bucket '%s' was migrated after this snapshot or transaction began"
+                            .formatted(records.name()));
+        }
+    }
+
+    long nextId(boolean areKeys, Durability durability) {
+        checkWritable();
+        checkExists();
+        return ids.next(this, areKeys, durability);
+    }
+
+    /** Runs an action while no other thread changes the codecs or the indexes. */
+    <R> R exclusively(Supplier<R> action) {
+        building.lock();
+        try {
+            return action.get();
+        } finally {
+            building.unlock();
+        }
+    }
+
     /** Makes a transaction conflict with any later change of the layout; call it before writing. */
     void enlist(Transaction transaction) {
         checkWritable();
@@ -129,7 +207,7 @@ final class BucketIndexes {
     }
 
     /** Runs a write without a transaction and returns its result, or null if there are indexes. */
-    <R> @Nullable R writeDirectly(Supplier<R> write) {
+    <R> @Nullable R writeDirectly(Supplier<@Nullable R> write) {
         if (!layout.isEmpty()) {
             return null;
         }
@@ -153,23 +231,29 @@ final class BucketIndexes {
                                         batch.deleteRange(entries(), Range.prefix(row.prefix()));
                                     }));
             layout = new Layout(layout.indexes(), false);
-            host.warn(
-                    "the indexes %s of bucket '%s' were dropped, because it was opened without them and is now written to"
-                            .formatted(undeclared.keySet(), records.name()));
+            if (!undeclared.isEmpty()) {
+                host.warn(
+                        "the indexes %s of bucket '%s' were dropped, because it was opened without them and is now written to"
+                                .formatted(undeclared.keySet(), records.name()));
+            }
         }
         return layout;
     }
 
-    /** Returns the index in the layout if it is built and matches a declaration, otherwise null. */
-    @Nullable Live ifBuilt(Declared declared) {
+    /**
+     * Returns the index in the layout if it is built and right for a declaration, otherwise null.
+     */
+    @Nullable Live ifTrusted(Declared declared) {
         Live live = layout.find(declared.name());
-        return live != null && live.row().isBuilt() && declared.matches(live.row()) ? live : null;
+        return live != null && live.row().isBuilt() && live.row().id() == declared.trustedId
+                ? live
+                : null;
     }
 
-    /** Returns an index as a reader sees it, or null if that has no such index, or a part of it. */
-    @Nullable Live ifBuilt(Declared declared, Reads reads) {
+    /** Returns an index as a view sees it, or null if that has no such index, or a part of it. */
+    @Nullable Live ifBuilt(Declared declared, BucketView<?, ?> view) {
         Bucket types = host.db().findBucket(TypedBuckets.TYPES);
-        byte[] stored = types == null ? null : reads.get(types, rowKey(declared.name()));
+        byte[] stored = types == null ? null : view.reader(types).get(rowKey(declared.name()));
         IndexRow row = stored == null ? null : Rows.INDEXES.decode(stored);
         return row != null && row.isBuilt() && declared.matches(row)
                 ? new Live(declared, row)
@@ -181,28 +265,57 @@ final class BucketIndexes {
      *
      * @throws IllegalStateException if it is not built, or is wrong
      */
-    Live forQuery(Declared declared, Reads reads) {
-        Live live = ifBuilt(declared, reads);
+    Live forQuery(Declared declared, BucketView<?, ?> view) {
+        Live live = ifBuilt(declared, view);
         if (live == null) {
             throw new IllegalStateException(notBuilt(declared));
         }
-        if (live.row().hasToken(host.token())) {
+        int id = live.row().id();
+        boolean hasToken = live.row().hasToken(host.token());
+        Snapshot given = view.snapshot;
+        if (hasToken
+                && (id == declared.trustedId
+                        || (declared.isStampOf(live.row()) && !declared.hasFunction()))) {
+            declared.trustedId =
+                    Math.max(declared.trustedId, id); // a snapshot may have an older one
+            return live;
+        }
+        if (given != null && verifiedAt.getOrDefault(id, -1L) == given.sequence()) {
             return live;
         }
         String problem = declared + " may have missed a write";
-        if (reads instanceof Reads.At(Snapshot snapshot)) {
-            long sequence = snapshot.sequence();
-            problem =
-                    verifiedAt.getOrDefault(live.row().id(), -1L) == sequence
-                            ? null
-                            : IndexCheck.problems(this, snapshot, List.of(live)).get(live.name());
-            if (problem == null) {
-                verifiedAt.put(live.row().id(), sequence);
-                return live;
+        if (given != null || hasToken) {
+            try (Snapshot own = given == null ? host.db().snapshot() : null) {
+                Snapshot snapshot = requireNonNullElse(given, own);
+                problem = new IndexCheck(this, snapshot, List.of(live)).problems.get(live.name());
+                if (problem == null && hasToken) {
+                    declared.trustedId = Math.max(declared.trustedId, id);
+                } else if (problem == null) {
+                    verifiedAt.put(id, snapshot.sequence());
+                }
             }
         }
-        throw new IllegalStateException(
-                problem + "; open the store for writing, and the bucket with this index");
+        if (problem != null) {
+            throw new IllegalStateException(
+                    problem + "; open the store for writing, and the bucket with this index");
+        }
+        return live;
+    }
+
+    /**
+     * Returns whether a stored index can serve a declaration without being compared, and notes it.
+     */
+    private boolean trust(Declared declared, IndexRow row) {
+        boolean isTrusted =
+                declared.matches(row)
+                        && row.hasToken(host.token())
+                        && declared.isStampOf(row)
+                        && (!declared.hasFunction()
+                                || IndexCheck.agreesAtEnds(this, new Live(declared, row)));
+        if (isTrusted) {
+            declared.trustedId = row.id();
+        }
+        return isTrusted;
     }
 
     String notBuilt(Declared declared) {
@@ -215,14 +328,21 @@ final class BucketIndexes {
 
     /** Adds the indexes of a new handle to the layout, and builds those that are not deferred. */
     void declare(List<Declared> indexes) {
-        if (host.isForReading() || replaceFunctions(indexes)) {
-            return;
-        }
-        building.lock();
-        try {
-            registerAndBuild(indexes);
-        } finally {
-            building.unlock();
+        if (host.isForReading()) {
+            Bucket types = host.db().findBucket(TypedBuckets.TYPES);
+            for (Declared declared : indexes) {
+                byte[] row = types == null ? null : types.get(rowKey(declared.name()));
+                if (row != null) {
+                    trust(declared, Rows.INDEXES.decode(row));
+                }
+            }
+        } else if (!replaceFunctions(indexes)) {
+            building.lock();
+            try {
+                registerAndBuild(indexes);
+            } finally {
+                building.unlock();
+            }
         }
     }
 
@@ -251,7 +371,7 @@ final class BucketIndexes {
         boolean isDone = true;
         for (Declared declared : indexes) {
             Live live = layout.find(declared.name());
-            if (live != null && declared.matches(live.row())) {
+            if (live != null && trust(declared, live.row())) {
                 layout =
                         new Layout(
                                 layout.with(new Live(declared, live.row())),
@@ -276,35 +396,55 @@ final class BucketIndexes {
         for (Declared declared : indexes) {
             Live live = layout.find(declared.name());
             IndexRow row = rows.get(declared.name());
-            if (live != null || row == null || !declared.matches(row)) {
-                if (live == null || !declared.matches(live.row())) {
-                    fresh.add(declared);
-                }
-            } else if (row.hasToken(token)) {
+            if (live != null && live.row().id() == declared.trustedId) {
+                continue;
+            }
+            if (row == null || !declared.matches(row)) {
+                fresh.add(declared);
+            } else if (trust(declared, row)) {
                 publish(layout.with(new Live(declared, row)));
-            } else if (row.isBuilt() && !declared.index().isDeferred()) {
+            } else if (row.isBuilt() && (row.hasToken(token) || !declared.index().isDeferred())) {
                 untrusted.add(new Live(declared, row.withToken(token)));
             } else {
                 fresh.add(declared);
             }
         }
-        if (!untrusted.isEmpty()) {
-            write(this::touch); // follows each write of bytes that was accepted before the refusal
-        }
-        Set<String> wrong;
-        try (Snapshot snapshot = host.db().snapshot()) { // writers wait in dropUndeclared
-            wrong = IndexCheck.problems(this, snapshot, untrusted).keySet();
-        }
+        IndexCheck check = compare(untrusted);
+        Layout next = layout;
         for (Live live : untrusted) {
-            if (wrong.contains(live.name())) {
-                host.warn(live.declared() + " has missed a write, and is rebuilt");
+            if (check.problems.containsKey(live.name())) {
+                host.warn(
+                        live.declared()
+                                + " has missed a write or a change of its codecs, and is rebuilt");
                 fresh.add(live.declared());
             } else {
-                write(batch -> put(batch, live.name(), live.row()));
-                publish(layout.with(live));
+                IndexRow row = live.declared().stamped(live.row(), check.omitted == null);
+                write(batch -> put(batch, live.name(), row));
+                live.declared().trustedId = row.id();
+                next = new Layout(next.with(new Live(live.declared(), row)), true);
             }
         }
+        publish(next.indexes());
+        if (check.omitted != null && check.problems.isEmpty()) {
+            host.warn(check.omitted);
+        }
         reset(fresh, token);
+    }
+
+    /**
+     * Compares indexes while no write runs. Writers then wait in {@link #dropUndeclared} until the
+     * caller leaves the monitor, by when it has published what they must maintain.
+     */
+    private IndexCheck compare(List<Live> indexes) {
+        if (!indexes.isEmpty()) {
+            long stamp = direct.writeLock();
+            layout = new Layout(layout.indexes(), true);
+            direct.unlockWrite(stamp);
+            write(this::touch); // follows each write that was accepted before
+        }
+        try (Snapshot snapshot = host.db().snapshot()) {
+            return new IndexCheck(this, snapshot, indexes);
+        }
     }
 
     /** Keeps the indexes of a handle that failed to open from affecting the others. */
@@ -332,7 +472,10 @@ final class BucketIndexes {
                 indexes.stream()
                         .map(each -> new Live(each, each.newRow(store.newId(), token)))
                         .toList();
-        fresh.forEach(live -> publish(layout.with(live)));
+        for (Live live : fresh) {
+            live.declared().trustedId = live.row().id();
+            publish(layout.with(live));
+        }
         write(
                 batch -> {
                     touch(batch);
@@ -380,7 +523,10 @@ final class BucketIndexes {
                 .map(live -> requireNonNull(positions.get(live.name())).next())
                 .map(next -> next == null ? new byte[0] : next)
                 .min(Arrays::compareUnsigned)
-                .ifPresent(start -> new IndexBuild(this, unbuilt).run(start, progress));
+                .ifPresent(
+                        start ->
+                                new Steps(this, new IndexBuild(this, unbuilt))
+                                        .run(start, progress, () -> built(unbuilt)));
     }
 
     private List<Live> unbuilt(List<String> names) {
@@ -390,7 +536,7 @@ final class BucketIndexes {
     }
 
     /** Opens indexes to queries, once their last step is committed. */
-    synchronized void built(List<Live> indexes) {
+    private synchronized void built(List<Live> indexes) {
         checkExists();
         for (Live done : indexes) {
             Declared newest = requireNonNull(layout.find(done.name())).declared();

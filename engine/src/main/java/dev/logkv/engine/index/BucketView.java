@@ -3,6 +3,8 @@ package dev.logkv.engine.index;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Batch;
+import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
 import dev.logkv.Change;
 import dev.logkv.ChangeBatch;
 import dev.logkv.Codec;
@@ -26,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +37,15 @@ import org.jspecify.annotations.Nullable;
 final class BucketView<K, V> implements TypedBucket<K, V> {
 
     final BucketIndexes bucket;
-    final KeyCodec<K> keys;
-    final Codec<V> values;
+    final RecordCodecs<K, V> codecs;
     private final List<Declared> indexes;
 
-    private final Reads reads;
+    /** Reads what was written before the bucket's last migration; null if that was not passed. */
+    private final @Nullable RecordCodecs<K, V> converting;
 
-    /** The batch that receives the writes, or null. */
+    // What this view reads or writes through. At most one is not null.
+    final @Nullable Snapshot snapshot;
+    final @Nullable Transaction transaction;
     private final @Nullable Batch batch;
 
     private final Expiry expiry;
@@ -49,29 +54,36 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     /** Whether this view has enlisted its transaction. Guarded by the lock of that. */
     private boolean isEnlisted;
 
-    BucketView(BucketIndexes bucket, KeyCodec<K> keys, Codec<V> values, List<Declared> indexes) {
+    BucketView(
+            BucketIndexes bucket,
+            RecordCodecs<K, V> codecs,
+            List<Declared> indexes,
+            @Nullable RecordCodecs<K, V> converting) {
         this.bucket = bucket;
-        this.keys = keys;
-        this.values = values;
+        this.codecs = codecs;
         this.indexes = indexes;
-        this.reads = new Reads.Current();
+        this.converting = converting;
+        this.snapshot = null;
+        this.transaction = null;
         this.batch = null;
         this.expiry = Expiry.never();
         this.durability = bucket.host().durability();
     }
 
+    /** Creates a view, through a snapshot, a batch, which may be a transaction, or neither. */
     private BucketView(
             BucketView<K, V> other,
-            Reads reads,
+            @Nullable Snapshot snapshot,
             @Nullable Batch batch,
             Expiry expiry,
             Durability durability) {
         this.bucket = other.bucket;
-        this.keys = other.keys;
-        this.values = other.values;
+        this.codecs = other.codecs;
         this.indexes = other.indexes;
-        this.reads = reads;
-        this.batch = batch;
+        this.converting = other.converting;
+        this.snapshot = snapshot;
+        this.transaction = batch instanceof Transaction given ? given : null;
+        this.batch = transaction == null ? batch : null;
         this.expiry = requireNonNull(expiry);
         this.durability = requireNonNull(durability);
     }
@@ -83,8 +95,9 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public @Nullable V get(K key) {
-        byte[] value = reads().get(bucket.records(), encode(key));
-        return value == null ? null : values.decode(value);
+        byte[] encoded = encode(key);
+        byte[] value = reader(bucket.records()).get(encoded);
+        return value == null ? null : decode(encoded, value);
     }
 
     /**
@@ -99,17 +112,18 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
             throw new IllegalArgumentException(
                     declared + " is not unique; use query(index).equalTo(key)");
         }
-        boolean isCurrent = reads() instanceof Reads.Current;
-        Live live = isCurrent ? bucket.ifBuilt(declared) : bucket.forQuery(declared, reads);
+        boolean isCurrent = isCurrent();
+        Live live = isCurrent ? bucket.ifTrusted(declared) : bucket.forQuery(declared, this);
         byte[] term = declared.term(requireNonNull(indexKey));
         if (live != null && declared.fits(term, term)) {
             byte[] key =
-                    reads.get(bucket.storedEntries(), declared.entryKey(live.prefix(), term, term));
-            if (key == null && (!isCurrent || bucket.ifBuilt(declared) == live)) {
+                    reader(bucket.storedEntries())
+                            .get(declared.entryKey(live.prefix(), term, term));
+            if (key == null && (!isCurrent || bucket.ifTrusted(declared) == live)) {
                 return null;
             }
-            byte[] stored = key == null ? null : reads.get(bucket.records(), key);
-            V value = stored == null ? null : values.decode(stored);
+            byte[] stored = key == null ? null : reader(bucket.records()).get(key);
+            V value = key == null || stored == null ? null : decode(key, stored);
             if (value != null && declared.hasKey(value, indexKey, term)) {
                 return value;
             }
@@ -120,27 +134,29 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public @Nullable TypedEntry<K, V> entry(K key) {
-        if (reads() instanceof Reads.At) { // a snapshot reveals an expiry only through a cursor
-            return query().equalTo(key).first();
-        }
-        Entry found =
-                reads instanceof Reads.In(Transaction transaction)
-                        ? transaction.entry(bucket.records(), encode(key))
-                        : bucket.records().entry(encode(key));
+        Entry found = reader(bucket.records()).entry(encode(key));
         return found == null
                 ? null
                 : new TypedEntry<>(
-                        keys.decode(found.key()), values.decode(found.value()), found.expiry());
+                        codecs.keys.decode(found.key()),
+                        decode(found.key(), found.value()),
+                        found.expiry());
+    }
+
+    /** Decodes a record that was just read. A migration may have preceded that read. */
+    private V decode(byte[] key, byte[] value) {
+        codecs.check(bucket.history());
+        return codecs.decode(key, value);
     }
 
     @Override
     public Query<K, K, V> query() {
-        return new ViewQuery<>(this, keys, null);
+        return new ViewQuery<>(this, null);
     }
 
     @Override
     public <I> Query<I, K, V> query(Index<? super V, I> index) {
-        return new ViewQuery<>(this, index.codec(), declared(index));
+        return new ViewQuery<>(this, declared(index));
     }
 
     private Declared declared(Index<?, ?> index) {
@@ -157,16 +173,23 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public void put(K key, V value) {
         byte[] encoded = encode(key);
-        Value next = Value.of(values, requireNonNull(value, "value"));
+        Value next = Value.of(codecs, encoded, requireNonNull(value, "value"));
         if (batch != null) { // the caller may change its objects before the batch is written
-            store(encoded.clone(), new Value(next.bytes().clone()));
-        } else if (!isDirect() || bucket.writeDirectly(() -> putDirectly(encoded, next)) == null) {
+            byte[] copy = encoded.clone();
+            store(copy, new Value(copy, next.bytes().clone()));
+        } else if (!isCurrent()
+                || keepsExpiry()
+                || directly(() -> putDirectly(encoded, next)) == null) {
             store(encoded, next);
         }
     }
 
-    private boolean putDirectly(byte[] key, Value next) {
-        Instant until = expiry.equals(Expiry.never()) ? null : expiryAfter(null);
+    /** Returns null if the put needs the old record after all. */
+    private @Nullable Boolean putDirectly(byte[] key, Value next) {
+        if (codecs.mayHaveUnknown()) {
+            return null;
+        }
+        Instant until = expiryAfter(null);
         if (until == null) {
             bucket.writable().put(key, next.bytes(), durability);
         } else {
@@ -175,11 +198,57 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         return true;
     }
 
+    private void store(byte[] key, Value next) {
+        write(
+                !keepsExpiry(),
+                upkeep -> {
+                    boolean needsOld =
+                            upkeep.hasIndexes() || keepsExpiry() || codecs.mayHaveUnknown();
+                    replace(upkeep, key, needsOld ? upkeep.entry(key) : null, next);
+                });
+    }
+
+    @Override
+    public K insert(V value) {
+        if (!hasLongKeys()) {
+            throw new UnsupportedOperationException(
+                    "the keys of bucket '%s' are not longs: make a key from nextId(), and use put"
+                            .formatted(name()));
+        }
+        while (true) { // another thread may put the same key
+            K key = codecs.keys.decode(KeyCodec.ofLong().encode(nextId(Durability.BUFFERED)));
+            if (batch != null) {
+                put(key, value);
+                return key;
+            }
+            if (putIfAbsent(key, value) == null) {
+                return key;
+            }
+        }
+    }
+
+    @Override
+    public long nextId() {
+        // A commit that follows makes the id as durable as itself.
+        return nextId(transaction == null && batch == null ? durability : Durability.BUFFERED);
+    }
+
+    private long nextId(Durability ofId) {
+        if (snapshot != null) {
+            throw snapshotWritten();
+        }
+        return bucket.nextId(hasLongKeys(), ofId);
+    }
+
+    private boolean hasLongKeys() {
+        return codecs.keySchema.kind().equals("long");
+    }
+
     @Override
     public void delete(K key) {
         byte[] encoded = batch == null ? encode(key) : encode(key).clone();
-        if (!isDirect() || bucket.writeDirectly(() -> deleteDirectly(encoded)) == null) {
-            store(encoded, null);
+        if (batch != null || !isCurrent() || directly(() -> deleteDirectly(encoded)) == null) {
+            write(true, upkeep -> upkeep.deleteAll(List.of(encoded)));
         }
     }
 
@@ -188,21 +257,17 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         return true;
     }
 
-    /** Returns whether a put can be one write of the store, provided that there is no index. */
-    private boolean isDirect() {
-        return reads instanceof Reads.Current && batch == null && !keepsExpiry();
+    /** Runs a write without a transaction and returns its result, or null if there are indexes. */
+    private <R> @Nullable R directly(Supplier<@Nullable R> write) {
+        return bucket.writeDirectly(
+                () -> {
+                    codecs.check(bucket.history());
+                    return write.get();
+                });
     }
 
     private boolean keepsExpiry() {
         return Instant.MAX.equals(expiry.resolve(Instant.MAX, Instant.EPOCH));
-    }
-
-    private void store(byte[] key, @Nullable Value next) {
-        write(
-                upkeep -> {
-                    Entry old = upkeep.hasIndexes() || keepsExpiry() ? upkeep.entry(key) : null;
-                    upkeep.replace(key, old, next, expiryAfter(old));
-                });
     }
 
     private @Nullable Instant expiryAfter(@Nullable Entry old) {
@@ -214,12 +279,12 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         byte[] encoded = encode(key);
-        Value next = Value.of(values, requireNonNull(value, "value"));
+        Value next = Value.of(codecs, encoded, requireNonNull(value, "value"));
         return this.<@Nullable V>update(
                 upkeep -> {
                     Entry old = upkeep.entry(encoded);
                     if (old == null) {
-                        upkeep.replace(encoded, null, next, expiryAfter(null));
+                        replace(upkeep, encoded, null, next);
                     }
                     return valueOf(old);
                 });
@@ -228,16 +293,21 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public boolean compareAndSet(K key, @Nullable V expected, @Nullable V next) {
         byte[] encoded = encode(key);
-        byte[] wanted = expected == null ? null : values.encode(expected);
+        byte[] wanted = expected == null ? null : codecs.values.encode(expected);
         return update(
                 upkeep -> {
                     Entry old = upkeep.entry(encoded);
                     V present =
-                            valueOf(old); // encoded again, since an older class may have written it
-                    if (!Arrays.equals(present == null ? null : values.encode(present), wanted)) {
+                            valueOf(old); // encoded again, since another class may have written it
+                    if (!Arrays.equals(
+                            present == null ? null : codecs.values.encode(present), wanted)) {
                         return false;
                     }
-                    replace(upkeep, encoded, old, next);
+                    replace(
+                            upkeep,
+                            encoded,
+                            old,
+                            next == null ? null : Value.of(codecs, encoded, next));
                     return true;
                 });
     }
@@ -251,38 +321,50 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                     int writes = upkeep.transaction().count();
                     // A copy, because a value may share its bytes, and the function may change it.
                     V next =
-                            function.apply(old == null ? null : values.decode(old.value().clone()));
+                            function.apply(
+                                    old == null
+                                            ? null
+                                            : codecs.decode(encoded, old.value().clone()));
                     if (upkeep.transaction().count() != writes) {
                         throw new IllegalStateException(
                                 "the function of compute must not write to the transaction");
                     }
-                    replace(upkeep, encoded, old, next);
+                    replace(
+                            upkeep,
+                            encoded,
+                            old,
+                            next == null ? null : Value.of(codecs, encoded, next));
                     return next;
                 });
     }
 
-    private void replace(Upkeep upkeep, byte[] key, @Nullable Entry old, @Nullable V next) {
-        if (old != null || next != null) {
+    private void replace(Upkeep upkeep, byte[] key, @Nullable Entry old, @Nullable Value next) {
+        if (old != null && next != null && codecs.mayHaveUnknown()) {
             upkeep.replace(
-                    key, old, next == null ? null : Value.of(values, next), expiryAfter(old));
+                    key,
+                    old,
+                    new Value(key, codecs.keep(key, old.value(), next.bytes())),
+                    expiryAfter(old));
+        } else if (old != null || next != null) {
+            upkeep.replace(key, old, next, expiryAfter(old));
         }
     }
 
     private @Nullable V valueOf(@Nullable Entry entry) {
-        return entry == null ? null : values.decode(entry.value());
+        return entry == null ? null : codecs.decode(entry.key(), entry.value());
     }
 
     @Override
     @SuppressWarnings("unchecked") // the values are longs
     public long add(K key, long delta) {
-        if (!values.equals(Codec.ofLong())) {
+        if (!codecs.values.equals(Codec.ofLong())) {
             throw new UnsupportedOperationException(
                     "the values of bucket '%s' are not counters: open it with Codec.ofLong(), or use compute"
                             .formatted(name()));
         }
         Long sum =
-                reads() instanceof Reads.Current
-                        ? bucket.writeDirectly(
+                isCurrent()
+                        ? directly(
                                 () -> bucket.writable().add(encode(key), delta, expiry, durability))
                         : null;
         if (sum != null) {
@@ -294,104 +376,151 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                         key, count -> count == null ? delta : Math.addExact(count, delta)));
     }
 
-    /** Runs a write without a result, which a batch can take. */
-    void write(Consumer<Upkeep> operation) {
+    /**
+     * Runs a write without a result, which a batch can take.
+     *
+     * @param ignoresExpiry whether its effect is the same if a record expires while it runs
+     */
+    void write(boolean ignoresExpiry, Consumer<Upkeep> operation) {
         if (batch != null) {
-            bucket.host().defer(batch, transaction -> in(transaction).write(operation));
+            bucket.host().defer(batch, deferred -> in(deferred).write(ignoresExpiry, operation));
             return;
         }
-        update(
+        Function<Upkeep, Boolean> withResult =
                 upkeep -> {
                     operation.accept(upkeep);
                     return Boolean.TRUE;
-                });
+                };
+        update(ignoresExpiry ? ignoringExpiry(withResult) : withResult);
+    }
+
+    <R> Function<Upkeep, R> ignoringExpiry(Function<Upkeep, R> operation) {
+        return upkeep ->
+                bucket.host().ignoringExpiry(upkeep.transaction(), () -> operation.apply(upkeep));
     }
 
     /** Runs a write in this view's transaction, or else in one of its own. */
     <R extends @Nullable Object> R update(Function<Upkeep, R> operation) {
-        return switch (reads()) {
-            case Reads.Current _ ->
-                    bucket.host()
-                            .db()
-                            .<R, RuntimeException>transact(
-                                    transaction -> {
-                                        bucket.enlist(transaction);
-                                        return operation.apply(bucket.upkeep(transaction));
-                                    },
-                                    durability);
-            case Reads.In(Transaction transaction) -> {
-                synchronized (bucket.host().lockOf(transaction)) {
-                    if (!isEnlisted) {
-                        bucket.enlist(transaction);
-                        isEnlisted = true;
-                    }
-                    yield operation.apply(bucket.upkeep(transaction));
-                }
+        if (isCurrent()) {
+            return bucket.host()
+                    .db()
+                    .<R, RuntimeException>transact(
+                            own -> {
+                                bucket.enlist(own);
+                                codecs.check(bucket.history());
+                                return operation.apply(bucket.upkeep(own));
+                            },
+                            durability);
+        }
+        if (transaction == null) {
+            throw snapshotWritten();
+        }
+        synchronized (bucket.host().lockOf(transaction)) {
+            if (!isEnlisted) {
+                bucket.enlist(transaction);
+                isEnlisted = true;
             }
-            case Reads.At _ -> throw new IllegalStateException("a snapshot cannot be written to");
-        };
+            codecs.check(bucket.history());
+            return operation.apply(bucket.upkeep(transaction));
+        }
     }
 
-    Reads reads() {
+    private static IllegalStateException snapshotWritten() {
+        return new IllegalStateException("a snapshot cannot be written to");
+    }
+
+    /** Returns whether this view reads the current state, in which two reads may differ. */
+    boolean isCurrent() {
         if (batch != null) {
             throw new IllegalStateException(
                     "a batch can only put and delete; to read as well, use a transaction");
         }
-        return reads;
+        return snapshot == null && transaction == null;
+    }
+
+    /** Returns a bucket as this view reads it. */
+    BucketReader reader(Bucket target) {
+        if (isCurrent()) {
+            return target;
+        }
+        return snapshot != null
+                ? snapshot.reader(target)
+                : requireNonNull(transaction).reader(target);
     }
 
     private byte[] encode(K key) {
-        return keys.encode(requireNonNull(key, "key"));
+        return codecs.keys.encode(requireNonNull(key, "key"));
     }
 
     @Override
     public TypedBucket<K, V> withExpiry(Expiry other) {
-        return new BucketView<>(this, reads, batch, other, durability);
+        return new BucketView<>(
+                this, snapshot, batch == null ? transaction : batch, other, durability);
     }
 
     @Override
     public TypedBucket<K, V> withDurability(Durability other) {
-        return new BucketView<>(this, reads, batch, expiry, other);
+        return new BucketView<>(this, snapshot, batch == null ? transaction : batch, expiry, other);
     }
 
     @Override
-    public BucketView<K, V> in(Transaction transaction) {
-        return new BucketView<>(
-                this, new Reads.In(requireNonNull(transaction)), null, expiry, durability);
+    public BucketView<K, V> in(Transaction other) {
+        bucket.checkSequence(bucket.host().sequence(requireNonNull(other)));
+        return new BucketView<>(this, null, other, expiry, durability);
     }
 
     @Override
     public TypedBucket<K, V> in(Batch other) {
-        return other instanceof Transaction transaction
-                ? in(transaction)
-                : new BucketView<>(
-                        this, new Reads.Current(), requireNonNull(other), expiry, durability);
+        return other instanceof Transaction given
+                ? in(given)
+                : new BucketView<>(this, null, requireNonNull(other), expiry, durability);
     }
 
     @Override
-    public TypedBucket<K, V> in(Snapshot snapshot) {
-        return new BucketView<>(
-                this, new Reads.At(requireNonNull(snapshot)), null, expiry, durability);
+    public BucketView<K, V> in(Snapshot other) {
+        bucket.checkSequence(other.sequence());
+        return new BucketView<>(this, other, null, expiry, durability);
     }
 
     @Override
     public List<TypedChange<K, V>> changes(ChangeBatch changes) {
         return changes.changes().stream()
                 .filter(change -> change.bucket().equals(name()))
-                .map(this::decode)
+                .map(change -> decode(change, changes.sequence()))
                 .toList();
     }
 
-    private TypedChange<K, V> decode(Change change) {
+    private TypedChange<K, V> decode(Change change, long sequence) {
+        KeyCodec<K> keys = codecs.keys;
         return switch (change) {
             case Change.Put put ->
                     new TypedChange.Put<>(
-                            keys.decode(put.key()), values.decode(put.value()), put.expiry());
+                            keys.decode(put.key()),
+                            codecsAt(sequence).decode(put.key(), put.value()),
+                            put.expiry());
             case Change.Delete delete -> new TypedChange.Delete<>(keys.decode(delete.key()));
             case Change.DeleteRange deletion ->
                     new TypedChange.DeleteRange<>(key -> deletion.range().contains(encode(key)));
             case Change.DropBucket _ -> new TypedChange.DeleteRange<>(_ -> true);
         };
+    }
+
+    /** Returns the codecs for what was written at a sequence number. */
+    private RecordCodecs<K, V> codecsAt(long sequence) {
+        History history = bucket.history();
+        codecs.check(history);
+        History.Run run = history == null ? null : history.run();
+        if (run == null
+                || sequence > run.sequence()
+                || !run.store().equals(bucket.host().db().storeId())) {
+            return codecs;
+        }
+        if (converting == null) {
+            throw new IllegalStateException(
+                    "this change precedes migration %s of bucket '%s'; open the bucket with that migration"
+                            .formatted(run.number(), name()));
+        }
+        return converting;
     }
 
     @Override
@@ -403,10 +532,17 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                                 entry ->
                                         load.put(
                                                 encode(entry.key()),
-                                                values.encode(entry.value()),
+                                                loaded(entry),
                                                 entry.expiry() == null
                                                         ? expiryAfter(null)
                                                         : entry.expiry())));
+    }
+
+    private byte[] loaded(TypedEntry<K, V> entry) {
+        codecs.check(bucket.history());
+        byte[] next = codecs.values.encode(entry.value());
+        byte[] old = codecs.mayHaveUnknown() ? bucket.records().get(encode(entry.key())) : null;
+        return old == null ? next : codecs.keep(encode(entry.key()), old, next);
     }
 
     @Override
@@ -424,7 +560,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public boolean isBuilt(Index<? super V, ?> index) {
         checkWhole("isBuilt");
-        return bucket.ifBuilt(declared(index), reads) != null;
+        return bucket.ifBuilt(declared(index), this) != null;
     }
 
     @Override
@@ -432,22 +568,27 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         checkWhole("verifyIndexes");
         var problems = new ArrayList<String>();
         var built = new ArrayList<Live>();
-        try (Snapshot snapshot = bucket.host().db().snapshot()) {
+        try (Snapshot at = bucket.host().db().snapshot()) {
             for (Declared declared : indexes) {
-                Live live = bucket.ifBuilt(declared, new Reads.At(snapshot));
+                Live live = bucket.ifBuilt(declared, in(at));
                 if (live == null) {
                     problems.add(bucket.notBuilt(declared));
                 } else {
                     built.add(live);
                 }
             }
-            problems.addAll(IndexCheck.problems(bucket, snapshot, built).values());
+            var check = new IndexCheck(bucket, at, built);
+            problems.addAll(check.problems.values());
+            if (check.omitted != null) {
+                problems.add(check.omitted);
+            }
         }
         return List.copyOf(problems);
     }
 
-    private void checkWhole(String method) {
-        if (batch != null || !(reads instanceof Reads.Current)) {
+    void checkWhole(String method) {
+        codecs.check(bucket.history());
+        if (batch != null || !isCurrent()) {
             throw new IllegalStateException(
                     method + " is not available in a transaction, a batch or a snapshot");
         }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.index;
 
-import dev.logkv.Codec;
 import dev.logkv.DuplicateKey;
 import dev.logkv.Index;
 import dev.logkv.KeyCodec;
@@ -8,6 +7,8 @@ import dev.logkv.LogKV;
 import dev.logkv.TupleCodec;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.index.Rows.IndexRow;
+import dev.logkv.engine.typed.KeyOrder;
+import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.Schemas;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -33,58 +34,87 @@ final class Declared {
     /** The limit of an entry's key without its id, which a rebuild may lengthen. */
     private static final int BYTES_MAX = LogKV.KEY_BYTES_MAX - Varint.BYTES_MAX;
 
-    private final String bucket;
-    private final KeyCodec<?> recordKeys;
-    private final Codec<Object> values;
+    private final RecordCodecs<?, ?> codecs;
     private final Index<Object, Object> index;
 
     /** Wraps a codec that is not composite; otherwise null. */
     private final @Nullable TupleCodec<List<Object>> single;
 
-    private final String schema;
+    private final KeyOrder<Object> order;
+    private final Schema schema;
 
-    /** Whether a decoded value is known to equal the one that was encoded. */
-    private final boolean isLossless;
+    /** The start of {@link IndexRow#keys}, and the whole. */
+    private final String plain;
 
-    @SuppressWarnings("unchecked") // the function receives only values of this codec
-    <V> Declared(
-            String bucket, KeyCodec<?> recordKeys, Codec<V> values, Index<? super V, ?> index) {
-        this.bucket = bucket;
-        this.recordKeys = recordKeys;
-        this.values = (Codec<Object>) values;
+    private final String stamp;
+
+    /** The id of the last stored index that was found to be right for this declaration. */
+    volatile int trustedId;
+
+    @SuppressWarnings("unchecked") // the function receives only values of these codecs
+    <V> Declared(RecordCodecs<?, V> codecs, Index<? super V, ?> index) {
+        this.codecs = codecs;
         this.index = (Index<Object, Object>) index;
         this.single = index.codec() instanceof TupleCodec ? null : KeyCodec.ofTuple(index.codec());
-        this.schema = Schemas.of(single == null ? index.codec() : single).toString();
-        this.isLossless = Schemas.isLossless(values);
+        KeyCodec<?> terms = single == null ? index.codec() : single;
+        this.order = new KeyOrder<>((KeyCodec<Object>) terms);
+        this.schema = Schemas.of(terms);
+        this.plain = schema.plain().toString();
+        this.stamp = plain + "#" + codecs.fingerprint(schema);
     }
 
     Index<Object, Object> index() {
         return index;
     }
 
-    Codec<Object> values() {
-        return values;
+    RecordCodecs<?, ?> codecs() {
+        return codecs;
     }
 
     String name() {
         return index.name();
     }
 
-    /** Returns whether the function may get a value instead of what its encoding decodes to. */
-    boolean acceptsUnstored() {
-        return isLossless;
+    /** Returns the order of the terms. */
+    KeyOrder<Object> order() {
+        return order;
+    }
+
+    KeyOrder.Bound bound(Object indexKey) {
+        return single == null ? order.atKey(indexKey) : order.atPrefix(indexKey);
+    }
+
+    /** Returns whether the key codec has code of the program, which may have changed unnoticed. */
+    boolean hasFunction() {
+        return schema.hasFunction();
+    }
+
+    /** Returns whether a stored index was built or compared with the same codecs. */
+    boolean isStampOf(IndexRow row) {
+        return row.keys().equals(stamp);
+    }
+
+    /** Returns a row for these codecs. One that omits records is compared again at each open. */
+    IndexRow stamped(IndexRow row, boolean isComplete) {
+        return new IndexRow(
+                row.id(),
+                row.version(),
+                row.isUnique(),
+                isComplete ? stamp : plain,
+                row.token(),
+                row.next());
     }
 
     /** Returns whether a stored index was built for this declaration. */
     boolean matches(IndexRow row) {
         return row.version() == index.version()
                 && row.isUnique() == index.isUnique()
-                && row.keys().equals(schema);
+                && row.keys().startsWith(plain);
     }
 
     /** Returns the row of an index that is still empty. */
     IndexRow newRow(int id, long token) {
-        return new IndexRow(id, index.version(), index.isUnique(), schema, token, new byte[0]);
+        return new IndexRow(id, index.version(), index.isUnique(), stamp, token, new byte[0]);
     }
 
     byte[] term(Object indexKey) {
@@ -112,12 +142,12 @@ final class Declared {
         return false;
     }
 
-    /** Returns whether a value has an entry. No term is a prefix of another. */
-    boolean hasEntry(Object value, byte[] prefix, byte[] entryKey) {
+    /** Returns whether a value has the entry whose term starts at an offset. */
+    boolean hasEntry(Object value, int offset, byte[] entryKey) {
         for (Object key : index.keysOf(value)) {
             byte[] term = term(key);
-            int end = Math.min(prefix.length + term.length, entryKey.length);
-            if (Arrays.equals(term, 0, term.length, entryKey, prefix.length, end)) {
+            int end = Math.min(offset + term.length, entryKey.length);
+            if (Arrays.equals(term, 0, term.length, entryKey, offset, end)) {
                 return true;
             }
         }
@@ -171,26 +201,26 @@ final class Declared {
         return Arrays.copyOfRange(entryKey, entryKey.length - keyBytes, entryKey.length);
     }
 
+    /** Returns the term of an entry, from its key without the id. */
+    byte[] termOf(byte[] position, byte[] key) {
+        return Arrays.copyOf(position, position.length - (index.isUnique() ? 0 : key.length));
+    }
+
     DuplicateKey duplicate(byte[] term, byte[] owner, byte[] key) {
         Object indexKey =
                 single == null ? index.codec().decode(term) : single.decode(term).getFirst();
         return new DuplicateKey(
                 "%s is unique, but the records %s and %s both have the key %s"
-                        .formatted(this, show(owner), show(key), text(indexKey)),
+                        .formatted(
+                                this,
+                                codecs.show(owner),
+                                codecs.show(key),
+                                RecordCodecs.text(indexKey)),
                 name());
-    }
-
-    /** Returns the key of a record as text, for messages. */
-    String show(byte[] key) {
-        return text(recordKeys.decode(key));
-    }
-
-    private static String text(Object key) {
-        return key instanceof byte[] bytes ? Arrays.toString(bytes) : "'" + key + "'";
     }
 
     @Override
     public String toString() {
-        return "the index '" + name() + "' of bucket '" + bucket + "'";
+        return "the index '" + name() + "' of bucket '" + codecs.bucket + "'";
     }
 }

@@ -7,6 +7,8 @@ import dev.logkv.LogKV;
 import dev.logkv.Transaction;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What typed buckets need from their store beyond its public API. Thread-safe. */
 public interface Host {
@@ -44,13 +46,23 @@ public interface Host {
     Bucket unguarded(Bucket bucket);
 
     /** Writes a batch at once, even from the body of a transaction. */
-    void write(Consumer<Batch> operations);
+    void write(Consumer<Batch> operations, Durability durability);
+
+    default void write(Consumer<Batch> operations) {
+        write(operations, durability());
+    }
 
     /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */
     void defer(Batch batch, Consumer<Transaction> operation);
 
     /** Makes a transaction depend on a key as if it had read it, without the cost of a read. */
     void watch(Transaction transaction, Bucket bucket, byte[] key);
+
+    /** Runs an operation in which the expiry of a value that is read causes no conflict. */
+    <R extends @Nullable Object> R ignoringExpiry(Transaction transaction, Supplier<R> operation);
+
+    /** Returns the sequence number at which a transaction reads, or for null the newest one. */
+    long sequence(@Nullable Transaction transaction);
 
     /** Returns the monitor that excludes all other use of a transaction, including its commit. */
     Object lockOf(Transaction transaction);

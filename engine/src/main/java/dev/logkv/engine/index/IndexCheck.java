@@ -1,6 +1,7 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
 import dev.logkv.Cursor;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
@@ -8,6 +9,7 @@ import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.index.Layout.Live;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,13 +34,50 @@ final class IndexCheck {
         }
     }
 
-    private IndexCheck() {}
+    /** The number of records at each end of a bucket that {@link #agreesAtEnds} tries. */
+    private static final int SAMPLE = 500;
 
-    /** Returns a description of each index that is wrong in a snapshot, by its name. */
-    static Map<String, String> problems(BucketIndexes bucket, Snapshot snapshot, List<Live> all) {
-        var problems = new LinkedHashMap<String, String>();
+    /** A description of each index that is wrong, by its name. */
+    final Map<String, String> problems = new LinkedHashMap<>();
+
+    /** A warning about the first record that cannot be decoded and so needs no entries, or null. */
+    @Nullable String omitted;
+
+    /** Returns whether the first and last records that an index covers have their entries. */
+    static boolean agreesAtEnds(BucketIndexes bucket, Live live) {
+        Declared declared = live.declared();
+        Range ends = Range.to(live.row().next()).limit(SAMPLE);
+        try (Snapshot snapshot = bucket.host().db().snapshot()) {
+            BucketReader entries = snapshot.reader(bucket.storedEntries());
+            for (Range range : List.of(ends, ends.reversed())) {
+                try (Cursor records = snapshot.scan(bucket.records(), range)) {
+                    while (records.next()) {
+                        byte[] key = records.key();
+                        var value = new Upkeep.Value(key, records.value());
+                        if (value.problem(List.of(live)) == null
+                                && !value.termsOfRecord(declared).stream()
+                                        .map(
+                                                term ->
+                                                        entries.get(
+                                                                declared.entryKey(
+                                                                        live.prefix(), term, key)))
+                                        .allMatch(
+                                                found ->
+                                                        Arrays.equals(
+                                                                found, declared.entryValue(key)))) {
+                            return false;
+                        }
+                    }
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Compares indexes in a snapshot. */
+    IndexCheck(BucketIndexes bucket, Snapshot snapshot, List<Live> all) {
         if (all.isEmpty()) {
-            return problems;
+            return;
         }
         Bucket entries = bucket.storedEntries();
         var cursors = new ArrayList<Cursor>();
@@ -67,17 +106,18 @@ final class IndexCheck {
         } finally {
             cursors.forEach(Cursor::close);
         }
-        return problems;
     }
 
-    private static List<Sum> required(Cursor records, List<Live> all, Instant now) {
+    private List<Sum> required(Cursor records, List<Live> all, Instant now) {
         List<Sum> sums = all.stream().map(_ -> new Sum()).toList();
         while (next(records, now)) {
             byte[] key = records.key();
-            var value = new Upkeep.Value(records.value());
-            for (int i = 0; i < all.size(); i++) {
+            var value = new Upkeep.Value(key, records.value());
+            String problem = value.problem(all);
+            omitted = omitted == null ? problem : omitted;
+            for (int i = 0; problem == null && i < all.size(); i++) {
                 Declared declared = all.get(i).declared();
-                for (byte[] term : value.termsOfRecord(declared, key)) {
+                for (byte[] term : value.termsOfRecord(declared)) {
                     byte[] entryKey = declared.entryKey(all.get(i).prefix(), term, key);
                     sums.get(i).add(entryKey, declared.entryValue(key), records.expiry());
                 }

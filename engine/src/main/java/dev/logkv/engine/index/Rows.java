@@ -4,10 +4,10 @@ import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.KeyCodec;
-import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.TupleCodec;
 import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.typed.Schema;
 import java.lang.invoke.MethodHandles;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of the bucket {@value TypedBuckets#TYPES}: one row with the codecs of each typed
- * bucket, and one for each of its indexes. On disk: never change them.
+ * The entries of the bucket {@value TypedBuckets#TYPES}: for each typed bucket, one row with its
+ * codecs, its {@link History}, its last generated id, and one row for each of its indexes. On disk:
+ * never change them.
  */
 public final class Rows {
 
@@ -28,6 +29,19 @@ public final class Rows {
      */
     public record CodecRow(String keys, String values) {
 
+        /** Returns the schemas without their notes. */
+        CodecRow plain() {
+            return new CodecRow(
+                    Schema.parse(keys).plain().toString(), Schema.parse(values).plain().toString());
+        }
+
+        /** Returns these schemas, marked as those of a release that recorded no notes. */
+        CodecRow bare() {
+            CodecRow plain = plain();
+            return new CodecRow(
+                    plain.keys, Schema.parse(plain.values).noted(Schema.BARE, "").toString());
+        }
+
         @Override
         public String toString() {
             return "keys " + keys + " and values " + values;
@@ -38,7 +52,8 @@ public final class Rows {
      * A stored index.
      *
      * @param id distinguishes its entries from all others; a rebuild gets a new one
-     * @param keys the schema of its keys
+     * @param keys the schema of its keys, and after a {@code #} the fingerprint of the codecs for
+     *     which it is known to be complete
      * @param token the store's token, if no write has bypassed the index
      * @param next the key of the record at which its build continues, or null if it is built
      */
@@ -87,11 +102,13 @@ public final class Rows {
     /** Initializes this class and the codecs that it uses, which is too slow for the preloader. */
     public static void initialize() {}
 
-    /** Returns the recorded codecs of a bucket, or null if it was never opened as a typed one. */
-    public static @Nullable CodecRow codecsOf(LogKV db, String bucket) {
-        Bucket types = db.findBucket(TypedBuckets.TYPES);
-        byte[] row = types == null ? null : types.get(key(bucket, ""));
-        return row == null ? null : CODECS.decode(row);
+    /** Has no index name, so that release 045537da ignores the row. */
+    static byte[] historyKey(String bucket) {
+        return key(bucket + "\0history", "");
+    }
+
+    static byte[] idKey(String bucket) {
+        return key(bucket + "\0id", "");
     }
 
     static byte[] key(String bucket, String index) {

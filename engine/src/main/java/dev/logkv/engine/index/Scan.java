@@ -2,15 +2,23 @@ package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.logkv.BucketReader;
 import dev.logkv.Cursor;
+import dev.logkv.Entry;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
 import dev.logkv.TypedEntry;
+import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.index.Layout.Live;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scan<K, V> implements AutoCloseable {
 
+    /**
+     * What a query demands besides its range. Null demands nothing.
+     *
+     * @param ofKey tests the encoded key of a record, or the term of an index entry
+     */
+    record Conditions<V>(@Nullable Predicate<byte[]> ofKey, @Nullable Predicate<V> ofValue) {
+        boolean isEmpty() {
+            return ofKey == null && ofValue == null;
+        }
+    }
+
     /** The number of records that are fetched at once, so that their cache misses overlap. */
     private static final int AHEAD = 16;
 
@@ -26,9 +45,11 @@ final class Scan<K, V> implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Hit(byte[] entryKey, byte[] key, @Nullable Instant expiry) {}
 
-    private final BucketView<K, V> view;
+    private final RecordCodecs<K, V> codecs;
     private final @Nullable Declared index;
-    private final Reads reads;
+    private final Conditions<V> conditions;
+    private final @Nullable Transaction transaction;
+    private final BucketReader records;
 
     /** The snapshot that this scan has taken, or null. */
     private final @Nullable Snapshot own;
@@ -38,10 +59,15 @@ final class Scan<K, V> implements AutoCloseable {
     private final int writesAtStart;
     private long left;
 
+    /** In a transaction, the hashes of the records that were returned, by their keys. */
+    private final @Nullable Map<ByteBuffer, Long> returned;
+
     // The index entries that were read ahead, their records, and the current one of both.
     private final List<Hit> hits = new ArrayList<>();
     private List<byte @Nullable []> stored = List.of();
     private int current;
+
+    /** The current record, or null if it has not been decoded. */
     private @Nullable V value;
 
     /**
@@ -51,29 +77,40 @@ final class Scan<K, V> implements AutoCloseable {
      * @param range keys of records, or of index entries without the prefix of their index
      */
     @SuppressWarnings("ReferenceEquality") // a change of the index replaces the object
-    Scan(BucketView<K, V> view, @Nullable Declared index, Range range) {
+    Scan(BucketView<K, V> view, @Nullable Declared index, Range range, Conditions<V> conditions) {
         BucketIndexes bucket = view.bucket;
-        boolean needsSnapshot = index != null && view.reads() instanceof Reads.Current;
-        Live before = index != null && needsSnapshot ? bucket.ifBuilt(index) : null;
-        this.view = view;
+        view.codecs.check(bucket.history());
+        boolean needsSnapshot = index != null && view.isCurrent();
+        Live before = index != null && needsSnapshot ? bucket.ifTrusted(index) : null;
+        this.codecs = view.codecs;
         this.index = index;
+        this.conditions = conditions;
         this.left = range.limit();
+        this.transaction = view.transaction;
+        this.returned = transaction == null || index == null ? null : new HashMap<>();
+        this.writesAtStart = writes();
         this.own = needsSnapshot ? bucket.host().db().snapshot() : null;
         try {
-            reads = own == null ? view.reads() : new Reads.At(own);
-            writesAtStart = reads.writes();
+            BucketView<K, V> at = own == null ? view : view.in(own);
+            records = at.reader(bucket.records());
             if (index == null) {
                 prefix = new byte[0];
-                cursor = reads.scan(bucket.records(), range);
+                cursor = records.scan(conditions.isEmpty() ? range : range.limit(Long.MAX_VALUE));
             } else {
-                boolean isSame = before != null && before == bucket.ifBuilt(index);
-                prefix = (isSame ? requireNonNull(before) : bucket.forQuery(index, reads)).prefix();
-                cursor = reads.scan(bucket.storedEntries(), within(prefix, range));
+                boolean isSame = before != null && before == bucket.ifTrusted(index);
+                prefix = (isSame ? requireNonNull(before) : bucket.forQuery(index, at)).prefix();
+                cursor = at.reader(bucket.storedEntries()).scan(within(prefix, range));
             }
         } catch (RuntimeException | Error e) {
             if (own != null) {
                 own.close();
             }
+            throw e;
+        }
+        try {
+            codecs.check(bucket.history()); // a migration may have begun before the cursor
+        } catch (RuntimeException e) {
+            close();
             throw e;
         }
     }
@@ -94,10 +131,26 @@ final class Scan<K, V> implements AutoCloseable {
         return both;
     }
 
+    /** Counts the remaining records. It reads one only for a condition, or if it expires. */
+    long count() {
+        long count = 0;
+        if (index == null || !conditions.isEmpty()) {
+            while (next()) {
+                count++;
+            }
+            return count;
+        }
+        while (count < left && cursor.next()) {
+            count += cursor.expiry() == null || !hasOwnExpiry(hit(index)) ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Advances to the next record, and returns false if there is none. */
     boolean next() {
         while (left > 0 && (index == null ? cursor.next() : nextHit(index))) {
-            if (index == null || follow(index)) {
+            value = null;
+            if ((index == null || follow(index)) && meetsConditions() && !isRepeated()) {
                 left--;
                 return true;
             }
@@ -105,48 +158,83 @@ final class Scan<K, V> implements AutoCloseable {
         return false;
     }
 
+    private boolean meetsConditions() {
+        Predicate<byte[]> ofKey = conditions.ofKey;
+        Predicate<V> ofValue = conditions.ofValue;
+        return (ofKey == null
+                        || ofKey.test(
+                                index == null
+                                        ? position()
+                                        : index.termOf(position(), encodedKey())))
+                && (ofValue == null || ofValue.test(value()));
+    }
+
+    /**
+     * Returns whether the transaction has changed the record since it was returned for another key.
+     */
+    private boolean isRepeated() {
+        if (returned == null) {
+            return false;
+        }
+        long hash = KeyHash.of(0, 0, requireNonNull(stored.get(current)));
+        Long earlier = returned.putIfAbsent(ByteBuffer.wrap(encodedKey().clone()), hash);
+        return earlier != null && earlier != hash;
+    }
+
     private boolean nextHit(Declared declared) {
         if (++current < hits.size()) {
             return true;
         }
         // A transaction must see its own later writes, and should read nothing needlessly.
-        long wanted = reads instanceof Reads.At ? Math.min(left, AHEAD) : 1;
+        long wanted =
+                transaction != null ? 1 : conditions.isEmpty() ? Math.min(left, AHEAD) : AHEAD;
         var keys = new ArrayList<byte[]>();
         hits.clear();
         while (hits.size() < wanted && cursor.next()) {
-            byte[] entryKey = cursor.key();
-            keys.add(declared.recordKey(entryKey, cursor.value()));
-            hits.add(new Hit(entryKey, keys.getLast(), cursor.expiry()));
+            hits.add(hit(declared));
+            keys.add(hits.getLast().key);
         }
         current = 0;
-        stored = keys.isEmpty() ? List.of() : reads.getAll(view.bucket.records(), keys);
+        stored = keys.isEmpty() ? List.of() : records.getAll(keys);
         return !keys.isEmpty();
+    }
+
+    private Hit hit(Declared declared) {
+        byte[] entryKey = cursor.key();
+        return new Hit(entryKey, declared.recordKey(entryKey, cursor.value()), cursor.expiry());
     }
 
     /** Decodes the record of the current entry, and returns whether it still has this entry. */
     private boolean follow(Declared declared) {
         Hit hit = hits.get(current);
-        byte[] bytes = stored.get(current);
-        value = bytes == null ? null : view.values.decode(bytes);
-        if (value != null && declared.hasEntry(value, prefix, hit.entryKey)) {
-            return true;
+        if (stored.get(current) != null) {
+            try {
+                value = value();
+            } catch (RuntimeException e) {
+                return !hasOwnExpiry(hit); // it can be counted and deleted; value() throws again
+            }
+            if (declared.hasEntry(value, prefix.length, hit.entryKey)) {
+                return true;
+            }
         }
         // An entry outlives its record if that has just expired, if the clock was set back after
         // an expiry, or if the transaction has changed the record since the cursor was opened.
-        if (reads.writes() != writesAtStart || hasOwnExpiry(hit)) {
+        if (writes() != writesAtStart || hasOwnExpiry(hit)) {
             return false;
         }
         throw new IllegalStateException(
                 "%s has an entry that the record %s does not match; if its function has changed, raise its version"
-                        .formatted(declared, declared.show(hit.key)));
+                        .formatted(declared, codecs.show(hit.key)));
+    }
+
+    private int writes() {
+        return transaction == null ? 0 : transaction.count();
     }
 
     /** Returns whether an entry expires, and its record is gone or has another expiry. */
     private boolean hasOwnExpiry(Hit hit) {
-        Range one = Range.of(hit.key, Arrays.copyOf(hit.key, hit.key.length + 1));
-        try (Cursor record = reads.scan(view.bucket.records(), one)) {
-            return hit.expiry != null && !(record.next() && hit.expiry.equals(record.expiry()));
-        }
+        Entry record = hit.expiry == null ? null : records.entry(hit.key);
+        return hit.expiry != null && !(record != null && hit.expiry.equals(record.expiry()));
     }
 
     /** Returns where the scan is, in the terms of its range. */
@@ -159,12 +247,19 @@ final class Scan<K, V> implements AutoCloseable {
         return index == null ? cursor.key() : hits.get(current).key;
     }
 
+    byte[] encodedValue() {
+        return index == null ? cursor.value() : requireNonNull(stored.get(current));
+    }
+
     K key() {
-        return view.keys.decode(encodedKey());
+        return codecs.keys.decode(encodedKey());
     }
 
     V value() {
-        return index == null ? view.values.decode(cursor.value()) : requireNonNull(value);
+        if (value == null) {
+            value = codecs.decode(encodedKey(), encodedValue());
+        }
+        return value;
     }
 
     TypedEntry<K, V> entry() {

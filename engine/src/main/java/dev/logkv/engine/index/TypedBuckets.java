@@ -5,16 +5,13 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
-import dev.logkv.Entry;
 import dev.logkv.Index;
 import dev.logkv.KeyCodec;
+import dev.logkv.Migration;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.TypedBucket;
-import dev.logkv.engine.index.Rows.CodecRow;
 import dev.logkv.engine.index.Rows.IndexRow;
-import dev.logkv.engine.typed.Schema;
-import dev.logkv.engine.typed.Schemas;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the typed buckets of a store, and checks and records their codecs. Thread-safe. */
+/** Opens the typed buckets of a store. Thread-safe. */
 public final class TypedBuckets {
 
     /** The bucket of the {@link Rows}. On disk: never rename. */
@@ -48,29 +45,26 @@ public final class TypedBuckets {
         this.host = host;
     }
 
-    /** See {@link dev.logkv.LogKV#bucket(String, KeyCodec, Codec, List)}. */
+    /** See {@link dev.logkv.LogKV#bucket(String, KeyCodec, Codec, List, List)}. */
     public <K, V> TypedBucket<K, V> open(
             String name,
             KeyCodec<K> keys,
             Codec<V> values,
-            List<? extends Index<? super V, ?>> indexes) {
+            List<? extends Index<? super V, ?>> indexes,
+            List<Migration<V>> migrations) {
         if (name.isEmpty() || isInternal(name)) {
             throw new IllegalArgumentException(
                     "a typed bucket needs a name other than '', '%s' and '%s'"
                             .formatted(TYPES, INDEXES));
         }
-        List<Declared> declared =
-                indexes.stream().map(index -> new Declared(name, keys, values, index)).toList();
-        List<String> names = declared.stream().map(Declared::name).toList();
+        List<String> names = indexes.stream().map(Index::name).toList();
         if (names.stream().distinct().count() < names.size()) {
             throw new IllegalArgumentException("two indexes have the same name: " + names);
         }
-        BucketIndexes bucket = find(name);
-        synchronized (bucket) {
-            checkCodecs(bucket, keys, values);
+        if (migrations.stream().map(Migration::number).distinct().count() < migrations.size()) {
+            throw new IllegalArgumentException("two migrations have the same number");
         }
-        bucket.declare(declared);
-        return new BucketView<>(bucket, keys, values, declared);
+        return new Opening<>(find(name), keys, values, indexes, migrations).open();
     }
 
     /** Returns whether a bucket is one of the two that hold codecs and indexes. */
@@ -117,45 +111,6 @@ public final class TypedBuckets {
         Bucket bucket = host.db().bucket(name);
         host.refuseWrites(bucket, true);
         return host.unguarded(bucket);
-    }
-
-    private void checkCodecs(BucketIndexes bucket, KeyCodec<?> keys, Codec<?> values) {
-        String name = bucket.records().name();
-        Schema keySchema = Schemas.of(requireNonNull(keys));
-        Schema valueSchema = Schemas.of(requireNonNull(values));
-        var declared = new CodecRow(keySchema.toString(), valueSchema.toString());
-        CodecRow stored = Rows.codecsOf(host.db(), name);
-        if (stored != null
-                && !(keySchema.reads(Schema.parse(stored.keys()))
-                        && valueSchema.reads(Schema.parse(stored.values())))) {
-            throw new IllegalArgumentException(
-                    "bucket '%s' has %s, but was opened with %s; use compatible codecs, or copy the records to a new bucket"
-                            .formatted(name, stored, declared));
-        }
-        boolean isNew = !declared.equals(stored);
-        Entry first =
-                isNew || keySchema.hasCustomPart() || valueSchema.hasCustomPart()
-                        ? bucket.records().first()
-                        : null;
-        if (first != null) {
-            try {
-                keys.decode(first.key());
-                values.decode(first.value());
-            } catch (RuntimeException e) {
-                throw new IllegalArgumentException(
-                        "bucket '%s' has %s, but was opened with %s, which cannot read its first record: %s"
-                                .formatted(
-                                        name,
-                                        stored == null ? "no recorded codecs" : stored,
-                                        declared,
-                                        e.getMessage()),
-                        e);
-            }
-        }
-        if (isNew && !host.isForReading()) {
-            bucket.write(
-                    batch -> batch.put(types(), bucket.rowKey(""), Rows.CODECS.encode(declared)));
-        }
     }
 
     /** Revokes the tokens of a bucket's indexes, before a write bypasses them. */
@@ -221,6 +176,11 @@ public final class TypedBuckets {
         Range own = Range.prefix(Rows.KEYS.prefix(name));
         if (rows.first(own) != null) {
             batch.deleteRange(rows, own);
+        }
+        for (byte[] key : List.of(Rows.historyKey(name), Rows.idKey(name))) {
+            if (rows.get(key) != null) {
+                batch.delete(rows, key);
+            }
         }
         Bucket storedEntries = host.db().findBucket(INDEXES);
         if (storedEntries != null) {

@@ -1,16 +1,21 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Bucket;
-import dev.logkv.Codec;
+import dev.logkv.Cursor;
 import dev.logkv.Entry;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
 import dev.logkv.engine.index.Layout.Live;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,23 +29,23 @@ final class Upkeep {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Write(byte[] key, byte @Nullable [] value) {}
 
-    /** A value's bytes, decoded on demand with the codec that an index was declared with. */
+    /** A record's bytes, decoded on demand with the codecs that an index was declared with. */
     static final class Value {
+        private final byte[] key;
         private final byte[] bytes;
-        private @Nullable Codec<?> codec;
+        private @Nullable RecordCodecs<?, ?> codecs;
         private @Nullable Object decoded;
-        private boolean isUnstored;
 
-        Value(byte[] bytes) {
+        Value(byte[] key, byte[] bytes) {
+            this.key = key;
             this.bytes = bytes;
         }
 
-        /** Encodes a value, which then need not be decoded. */
-        static <V> Value of(Codec<V> codec, V value) {
-            var encoded = new Value(codec.encode(value));
-            encoded.codec = codec;
-            encoded.decoded = value;
-            encoded.isUnstored = true;
+        /** Encodes a value, which then need not be decoded unless its codec may change it. */
+        static <V> Value of(RecordCodecs<?, V> codecs, byte[] key, V value) {
+            var encoded = new Value(key, codecs.values.encode(value));
+            encoded.codecs = codecs;
+            encoded.decoded = codecs.isLossless ? value : null;
             return encoded;
         }
 
@@ -48,25 +53,44 @@ final class Upkeep {
             return bytes;
         }
 
-        @SuppressWarnings("ReferenceEquality") // another codec may decode to another class
         List<byte[]> terms(Declared index) {
-            if (decoded == null
-                    || codec != index.values()
-                    || (isUnstored && !index.acceptsUnstored())) {
-                decoded = index.values().decode(bytes);
-                codec = index.values();
-                isUnstored = false;
+            return index.terms(decode(index));
+        }
+
+        @SuppressWarnings("ReferenceEquality") // other codecs may decode to another class
+        private Object decode(Declared index) {
+            if (decoded == null || codecs != index.codecs()) {
+                decoded = index.codecs().decode(key, bytes);
+                codecs = index.codecs();
             }
-            return index.terms(decoded);
+            return decoded;
+        }
+
+        /** Returns a warning if the record cannot be decoded for these indexes, otherwise null. */
+        @Nullable String problem(List<Live> indexes) {
+            for (Live live : indexes) {
+                try {
+                    decode(live.declared());
+                } catch (RuntimeException e) {
+                    return "%s omits each record that cannot be decoded, such as %s; replace or delete it: %s"
+                            .formatted(
+                                    live.declared(),
+                                    live.declared().codecs().show(key),
+                                    e.getMessage());
+                }
+            }
+            return null;
         }
 
         /** Like {@link #terms}, for a record that the caller does not know: a failure names it. */
-        List<byte[]> termsOfRecord(Declared index, byte[] key) {
+        List<byte[]> termsOfRecord(Declared index) {
             try {
                 return terms(index);
             } catch (RuntimeException e) {
                 throw new IllegalStateException(
-                        "%s cannot take the record %s: %s".formatted(index, index.show(key), e), e);
+                        "%s cannot take the record %s: %s"
+                                .formatted(index, index.codecs().show(key), e),
+                        e);
             }
         }
     }
@@ -100,11 +124,51 @@ final class Upkeep {
      * @param next the new value, or null to delete the record
      */
     void replace(byte[] key, @Nullable Entry old, @Nullable Value next, @Nullable Instant expiry) {
+        var lost = new HashMap<Live, Set<ByteBuffer>>();
+        List<Write> writes = entries(key, old, next, expiry, lost);
+        writes.addAll(0, findEntries(lost));
+        write(transaction, bucket.writable(), key, next == null ? null : next.bytes, expiry);
+        writeEntries(writes, expiry);
+    }
+
+    /** Deletes records, and returns how many existed. Without indexes, it assumes that all did. */
+    long deleteAll(List<byte[]> keys) {
+        var lost = new HashMap<Live, Set<ByteBuffer>>();
+        long count = 0;
+        for (byte[] key : keys) {
+            Entry old = hasIndexes() ? entry(key) : null;
+            if (old != null || !hasIndexes()) {
+                List<Write> writes = entries(key, old, null, null, lost);
+                transaction.delete(bucket.writable(), key);
+                writeEntries(writes, null);
+                count++;
+            }
+        }
+        closingOnFailure(() -> writeEntries(findEntries(lost), null));
+        return count;
+    }
+
+    /**
+     * Returns the changes of the indexes for a write.
+     *
+     * @param lost receives the key for each index that cannot derive the terms of the old record
+     */
+    private List<Write> entries(
+            byte[] key,
+            @Nullable Entry old,
+            @Nullable Value next,
+            @Nullable Instant expiry,
+            Map<Live, Set<ByteBuffer>> lost) {
         var writes = new ArrayList<Write>();
-        Value before = old == null ? null : new Value(old.value());
+        Value before = old == null ? null : new Value(key, old.value());
         boolean keepsExpiry = old != null && Objects.equals(old.expiry(), expiry);
         for (Live live : indexes) {
-            List<byte[]> oldTerms = before == null ? List.of() : storedTerms(live, before);
+            List<byte[]> oldTerms = List.of();
+            try {
+                oldTerms = before == null ? oldTerms : before.terms(live.declared());
+            } catch (RuntimeException e) {
+                lost.computeIfAbsent(live, absent -> new HashSet<>()).add(ByteBuffer.wrap(key));
+            }
             List<byte[]> newTerms = next == null ? List.of() : next.terms(live.declared());
             for (byte[] term : oldTerms) {
                 if (!Declared.contains(newTerms, term)) {
@@ -117,29 +181,66 @@ final class Upkeep {
                 }
             }
         }
-        write(bucket.writable(), new Write(key, next == null ? null : next.bytes), expiry);
+        return writes;
+    }
+
+    /**
+     * Searches whole indexes for the entries of some records, and returns their deletions. It reads
+     * past the transaction, which would otherwise conflict with every write. Those entries change
+     * only with their records, which the transaction has read.
+     */
+    private List<Write> findEntries(Map<Live, Set<ByteBuffer>> lost) {
+        var writes = new ArrayList<Write>();
+        lost.forEach(
+                (live, keys) -> {
+                    try (Cursor cursor = bucket.entries().scan(Range.prefix(live.prefix()))) {
+                        while (cursor.next()) {
+                            byte[] entryKey = cursor.key();
+                            byte[] value = cursor.value();
+                            if (keys.contains(
+                                            ByteBuffer.wrap(
+                                                    live.declared().recordKey(entryKey, value)))
+                                    && Arrays.equals(
+                                            transaction.get(bucket.entries(), entryKey), value)) {
+                                writes.add(new Write(entryKey, null));
+                            }
+                        }
+                    }
+                });
+        return writes;
+    }
+
+    private void writeEntries(List<Write> writes, @Nullable Instant expiry) {
+        closingOnFailure(
+                () ->
+                        writes.forEach(
+                                write ->
+                                        write(
+                                                transaction,
+                                                bucket.entries(),
+                                                write.key,
+                                                write.value,
+                                                expiry)));
+    }
+
+    /** Keeps the caller from committing a record without its entries. */
+    private void closingOnFailure(Runnable writes) {
         try {
-            for (Write write : writes) {
-                write(bucket.entries(), write, expiry);
-            }
+            writes.run();
         } catch (RuntimeException | Error e) {
-            transaction.close(); // the caller must not commit the record without its entries
+            transaction.close();
             throw e;
         }
     }
 
-    void delete(byte[] key) {
-        replace(key, hasIndexes() ? entry(key) : null, null, null);
-    }
-
     /** Adds the entries of a stored record, and returns their size in bytes. */
-    long index(byte[] key, byte[] value, @Nullable Instant expiry) {
+    long index(Value stored, @Nullable Instant expiry) {
         long bytes = 0;
-        var stored = new Value(value);
         for (Live live : indexes) {
-            for (byte[] term : stored.termsOfRecord(live.declared(), key)) {
-                write(bucket.entries(), claim(live, term, key), expiry);
-                bytes += term.length + key.length;
+            for (byte[] term : stored.termsOfRecord(live.declared())) {
+                Write entry = claim(live, term, stored.key);
+                write(transaction, bucket.entries(), entry.key, entry.value, expiry);
+                bytes += term.length + stored.key.length;
             }
         }
         return bytes;
@@ -148,26 +249,12 @@ final class Upkeep {
     /** Deletes a range of records. If there are indexes, it must be the range of all records. */
     void deleteRange(Range range) {
         transaction.deleteRange(bucket.writable(), range);
-        try {
-            for (Live live : indexes) {
-                transaction.deleteRange(bucket.entries(), Range.prefix(live.prefix()));
-            }
-        } catch (RuntimeException | Error e) {
-            transaction.close(); // as in replace
-            throw e;
-        }
-    }
-
-    /** A record that makes a build fail is not in the index, and must remain replaceable. */
-    private static List<byte[]> storedTerms(Live live, Value value) {
-        try {
-            return value.terms(live.declared());
-        } catch (RuntimeException e) {
-            if (live.row().isBuilt()) {
-                throw e;
-            }
-            return List.of();
-        }
+        closingOnFailure(
+                () ->
+                        indexes.forEach(
+                                live ->
+                                        transaction.deleteRange(
+                                                bucket.entries(), Range.prefix(live.prefix()))));
     }
 
     private Write claim(Live live, byte[] term, byte[] key) {
@@ -194,13 +281,19 @@ final class Upkeep {
         }
     }
 
-    private void write(Bucket target, Write write, @Nullable Instant expiry) {
-        if (write.value == null) {
-            transaction.delete(target, write.key);
+    /** Adds a put, or a delete if the value is null. */
+    static void write(
+            Transaction transaction,
+            Bucket target,
+            byte[] key,
+            byte @Nullable [] value,
+            @Nullable Instant expiry) {
+        if (value == null) {
+            transaction.delete(target, key);
         } else if (expiry == null) {
-            transaction.put(target, write.key, write.value);
+            transaction.put(target, key, value);
         } else {
-            transaction.put(target, write.key, write.value, expiry);
+            transaction.put(target, key, value, expiry);
         }
     }
 }

@@ -2,11 +2,14 @@ package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.KeyCodec;
+import dev.logkv.Entry;
 import dev.logkv.Query;
 import dev.logkv.Range;
 import dev.logkv.TupleCodec;
 import dev.logkv.TypedEntry;
+import dev.logkv.engine.index.Scan.Conditions;
+import dev.logkv.engine.typed.KeyOrder;
+import dev.logkv.engine.typed.KeyOrder.Bound;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -16,6 +19,8 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -24,86 +29,158 @@ import org.jspecify.annotations.Nullable;
 final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     private final BucketView<K, V> view;
-    private final KeyCodec<Q> codec;
 
     /** Null if the query is in the order of the records' keys. */
     private final @Nullable Declared index;
 
     private final Range range;
+    private final Conditions<V> conditions;
 
     /** The position after which the query starts, whichever direction it gets; or null. */
     private final byte @Nullable [] position;
 
-    ViewQuery(BucketView<K, V> view, KeyCodec<Q> codec, @Nullable Declared index) {
-        this(view, codec, index, Range.all(), null);
+    /** The last ends that were given, to refuse a range whose ends are swapped. */
+    private record Ends(@Nullable Bound lower, @Nullable Bound upper) {}
+
+    private final Ends ends;
+
+    ViewQuery(BucketView<K, V> view, @Nullable Declared index) {
+        this(view, index, Range.all(), new Conditions<>(null, null), null, new Ends(null, null));
     }
 
     private ViewQuery(
             BucketView<K, V> view,
-            KeyCodec<Q> codec,
             @Nullable Declared index,
             Range range,
-            byte @Nullable [] position) {
+            Conditions<V> conditions,
+            byte @Nullable [] position,
+            Ends ends) {
         this.view = view;
-        this.codec = codec;
         this.index = index;
         this.range = range;
+        this.conditions = conditions;
         this.position = position;
+        this.ends = ends;
     }
 
     @Override
     public Query<Q, K, V> equalTo(Q key) {
-        return narrow(matching(key));
+        requireNonNull(key, "key");
+        byte[] exact = index == null ? view.codecs.keys.encode(asKey(key)) : index.term(key);
+        return narrow(Range.of(exact, after(exact, false)));
     }
 
     @Override
     public Query<Q, K, V> from(Q key) {
-        return narrow(Range.of(matching(key).from(), null));
+        return from(bound(key));
     }
 
     @Override
     public Query<Q, K, V> to(Q key) {
-        return narrow(Range.to(matching(key).from()));
+        return to(bound(key), false);
     }
 
     @Override
     public Query<Q, K, V> through(Q key) {
-        return narrow(Range.to(matching(key).to()));
+        return to(bound(key), true);
     }
 
-    private Range matching(Q key) {
+    @Override
+    public Query<Q, K, V> prefix(@Nullable Object... components) {
+        return narrow(Range.prefix(order().prefix(composite(components))));
+    }
+
+    @Override
+    public Query<Q, K, V> startsWith(@Nullable Object... components) {
+        return narrow(Range.prefix(order().startOfText(components)));
+    }
+
+    @Override
+    public Query<Q, K, V> fromPrefix(@Nullable Object... components) {
+        return from(order().atPrefix(composite(components)));
+    }
+
+    @Override
+    public Query<Q, K, V> toPrefix(@Nullable Object... components) {
+        return to(order().atPrefix(composite(components)), false);
+    }
+
+    private KeyOrder<?> order() {
+        return index == null ? view.codecs.order : index.order();
+    }
+
+    private Bound bound(Q key) {
         requireNonNull(key, "key");
-        if (index != null) {
-            return Range.prefix(index.term(key));
+        return index == null ? view.codecs.order.atKey(asKey(key)) : index.bound(key);
+    }
+
+    @SuppressWarnings("unchecked") // without an index, the bounds are keys
+    private K asKey(Q key) {
+        return (K) key;
+    }
+
+    private @Nullable Object[] composite(@Nullable Object @Nullable [] components) {
+        if (!((index == null ? view.codecs.keys : index.index().codec()) instanceof TupleCodec)) {
+            throw new IllegalArgumentException(
+                    "only composite keys have components; use equalTo, startsWith, from, to or through");
         }
-        byte[] encoded = codec.encode(key);
-        return Range.of(encoded, Arrays.copyOf(encoded, encoded.length + 1));
+        return components == null
+                ? new Object[1]
+                : components; // Java passes a lone null as the array
     }
 
-    @Override
-    public Query<Q, K, V> prefix(Object... components) {
-        return narrow(Range.prefix(encode(components)));
+    /** Returns the least bytes after all that match a key, or null if there are none. */
+    private byte @Nullable [] after(byte[] key, boolean isPrefix) {
+        return isPrefix || index != null
+                ? Range.prefix(key).to()
+                : Arrays.copyOf(key, key.length + 1);
     }
 
-    @Override
-    public Query<Q, K, V> fromPrefix(Object... components) {
-        return narrow(Range.from(encode(components)));
+    private Query<Q, K, V> from(Bound bound) {
+        return narrow(Range.from(bound.bytes()))
+                .ending(new Ends(bound, ends.upper), bound, order -> order >= 0);
     }
 
-    @Override
-    public Query<Q, K, V> toPrefix(Object... components) {
-        return narrow(Range.to(encode(components)));
+    private Query<Q, K, V> to(Bound bound, boolean isInclusive) {
+        byte[] end =
+                isInclusive || bound.inexact() != null
+                        ? after(bound.bytes(), bound.hasZone())
+                        : bound.bytes();
+        return narrow(Range.to(end))
+                .ending(
+                        new Ends(ends.lower, bound),
+                        bound,
+                        order -> order < 0 || (isInclusive && order == 0));
     }
 
-    private byte[] encode(Object[] components) {
-        if (codec instanceof TupleCodec<Q> tuple) {
-            return tuple.prefix(components);
+    /** Adds what the range cannot express: how a key must compare with an inexact bound. */
+    private Query<Q, K, V> ending(Ends both, Bound added, IntPredicate accepts) {
+        if (both.lower != null && both.upper != null) {
+            order().checkRange(both.lower, both.upper);
         }
-        throw new IllegalArgumentException(
-                "only composite keys have components; use equalTo, from, to or through");
+        byte[] inexact = added.inexact();
+        Conditions<V> all =
+                inexact == null
+                        ? conditions
+                        : new Conditions<>(
+                                and(
+                                        conditions.ofKey(),
+                                        key -> accepts.test(order().compare(key, inexact))),
+                                conditions.ofValue());
+        return new ViewQuery<>(view, index, range, all, position, both);
     }
 
-    private Query<Q, K, V> narrow(Range bounds) {
+    @Override
+    public Query<Q, K, V> filter(Predicate<? super V> condition) {
+        var all = new Conditions<V>(conditions.ofKey(), and(conditions.ofValue(), condition::test));
+        return new ViewQuery<>(view, index, range, all, position, ends);
+    }
+
+    private static <T> Predicate<T> and(@Nullable Predicate<T> first, Predicate<T> second) {
+        return first == null ? second : first.and(second);
+    }
+
+    private ViewQuery<Q, K, V> narrow(Range bounds) {
         Range both =
                 Range.of(
                                 tighter(range.from(), bounds.from(), 1),
@@ -131,14 +208,14 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return with(range.limit(records));
     }
 
-    private Query<Q, K, V> with(Range other) {
-        return new ViewQuery<>(view, codec, index, other, position);
+    private ViewQuery<Q, K, V> with(Range other) {
+        return new ViewQuery<>(view, index, other, conditions, position, ends);
     }
 
     @Override
     public Query<Q, K, V> after(@Nullable String text) {
         if (text == null) {
-            return new ViewQuery<>(view, codec, index, range, null);
+            return new ViewQuery<>(view, index, range, conditions, null, ends);
         }
         String problem = "'" + text + "' is not the position of a page of this bucket and index";
         String tag = tag();
@@ -148,10 +225,11 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         try {
             return new ViewQuery<>(
                     view,
-                    codec,
                     index,
                     range,
-                    Base64.getUrlDecoder().decode(text.substring(tag.length())));
+                    conditions,
+                    Base64.getUrlDecoder().decode(text.substring(tag.length())),
+                    ends);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(problem, e);
         }
@@ -170,7 +248,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     }
 
     private Scan<K, V> open(BucketView<K, V> where) {
-        return new Scan<>(where, index, range());
+        return new Scan<>(where, index, range(), conditions);
     }
 
     @Override
@@ -214,20 +292,17 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public @Nullable TypedEntry<K, V> first() {
-        try (Scan<K, V> scan = new Scan<>(view, index, range().limit(Math.min(1, range.limit())))) {
+        try (Scan<K, V> scan =
+                new Scan<>(view, index, range().limit(Math.min(1, range.limit())), conditions)) {
             return scan.next() ? scan.entry() : null;
         }
     }
 
     @Override
     public long count() {
-        long count = 0;
         try (Scan<K, V> scan = open(view)) {
-            while (scan.next()) {
-                count++;
-            }
+            return scan.count();
         }
-        return count;
     }
 
     @Override
@@ -263,7 +338,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                     try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
                         TypedEntry<K, V> first = scan.next() ? scan.entry() : null;
                         if (first != null) {
-                            upkeep.delete(scan.encodedKey());
+                            upkeep.deleteAll(List.of(scan.encodedKey()));
                         }
                         return first;
                     }
@@ -272,23 +347,91 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public void delete() {
+        view.write(true, upkeep -> delete(upkeep, false));
+    }
+
+    @Override
+    public long deleteAndCount() {
+        return view.update(view.ignoringExpiry(upkeep -> delete(upkeep, true)));
+    }
+
+    private long delete(Upkeep upkeep, boolean counts) {
         Range keys = range();
-        boolean isRange = index == null && keys.limit() == Long.MAX_VALUE;
-        view.write(
-                upkeep -> {
-                    if (isRange
-                            && (!upkeep.hasIndexes()
-                                    || (keys.from() == null && keys.to() == null))) {
-                        upkeep.deleteRange(keys);
-                        return;
-                    }
-                    var found = new ArrayList<byte[]>();
-                    try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
-                        while (scan.next()) {
-                            found.add(scan.encodedKey());
-                        }
-                    }
-                    found.forEach(upkeep::delete);
-                });
+        boolean isRange =
+                index == null
+                        && conditions.isEmpty()
+                        && keys.limit() == Long.MAX_VALUE
+                        && (!upkeep.hasIndexes() || (keys.from() == null && keys.to() == null));
+        var found = new ArrayList<byte[]>();
+        long count = 0;
+        if (counts || !isRange) {
+            try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
+                count = isRange ? scan.count() : 0;
+                while (!isRange && scan.next()) {
+                    found.add(scan.encodedKey());
+                }
+            }
+        }
+        if (isRange) {
+            upkeep.deleteRange(keys);
+        }
+        return isRange ? count : upkeep.deleteAll(found);
+    }
+
+    /**
+     * {@inheritDoc} A step reads only its own records, so an insert into the range is no conflict.
+     */
+    @Override
+    public long deleteInSteps() {
+        view.checkWhole("deleteInSteps");
+        long count = 0;
+        var step = new ArrayList<byte[]>();
+        try (Scan<K, V> scan = open(view)) {
+            for (boolean hasMore = true; hasMore; step.clear()) {
+                while (step.size() < Steps.RECORDS_MAX && (hasMore = scan.next())) {
+                    step.add(scan.encodedKey());
+                }
+                count +=
+                        view.update(
+                                view.ignoringExpiry(
+                                        upkeep ->
+                                                upkeep.deleteAll(
+                                                        step.stream()
+                                                                .filter(
+                                                                        each ->
+                                                                                isStillSelected(
+                                                                                        upkeep,
+                                                                                        each))
+                                                                .toList())));
+            }
+        }
+        return count;
+    }
+
+    private boolean isStillSelected(Upkeep upkeep, byte[] key) {
+        Entry stored = upkeep.entry(key);
+        Predicate<V> condition = conditions.ofValue();
+        if (stored == null || (index == null && condition == null)) {
+            return stored != null;
+        }
+        V value;
+        try {
+            value = view.codecs.decode(key, stored.value());
+        } catch (RuntimeException e) {
+            return true; // no typed write has changed it, and the scan has selected it
+        }
+        return (condition == null || condition.test(value))
+                && (index == null
+                        || index.terms(value).stream()
+                                .anyMatch(
+                                        term ->
+                                                isSelected(
+                                                        index.entryKey(new byte[0], term, key),
+                                                        term)));
+    }
+
+    private boolean isSelected(byte[] at, byte[] term) {
+        Predicate<byte[]> ofKey = conditions.ofKey();
+        return range().contains(at) && (ofKey == null || ofKey.test(term));
     }
 }

@@ -14,6 +14,7 @@ import dev.logkv.KeyCodec;
 import dev.logkv.Latencies;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.Migration;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
@@ -89,9 +90,10 @@ final class Store extends StoreBucket implements LogKV {
             String name,
             KeyCodec<K> keys,
             Codec<V> values,
-            List<? extends Index<? super V, ?>> indexes) {
+            List<? extends Index<? super V, ?>> indexes,
+            List<Migration<V>> migrations) {
         checkOpen();
-        return types.buckets().open(name, keys, values, indexes);
+        return types.buckets().open(name, keys, values, indexes, migrations);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
+import dev.logkv.Entry;
 import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
@@ -68,6 +69,15 @@ final class StoreSnapshot implements Snapshot {
         byte @Nullable [] value = readPath.get(bucket, key, sequence);
         checkOpen();
         return value;
+    }
+
+    @Override
+    public @Nullable Entry entry(Bucket bucket, byte[] key) {
+        checkOpen();
+        Arguments.checkKey(key);
+        Entry entry = readPath.entry(idOf(bucket), key, sequence);
+        checkOpen();
+        return entry;
     }
 
     @Override

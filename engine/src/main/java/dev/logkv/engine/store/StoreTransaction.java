@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,9 @@ final class StoreTransaction implements Transaction {
      * entries.
      */
     private boolean hasSharedCursor;
+
+    /** See {@link #ignoringExpiry}. */
+    private boolean ignoresExpiry;
 
     /** The conflict that aborted this transaction, or null. */
     private volatile LogKVException.@Nullable Conflict conflict;
@@ -225,6 +229,27 @@ final class StoreTransaction implements Transaction {
         }
     }
 
+    /**
+     * Runs an operation whose effect is the same if a value that it reads expires before the
+     * commit.
+     */
+    <R extends @Nullable Object> R ignoringExpiry(Supplier<R> operation) {
+        synchronized (lock) {
+            boolean before = ignoresExpiry;
+            ignoresExpiry = true;
+            try {
+                return operation.get();
+            } finally {
+                ignoresExpiry = before;
+            }
+        }
+    }
+
+    /** Returns the sequence number at which this transaction reads. */
+    long sequence() {
+        return beginning.sequence();
+    }
+
     TransactionSource source(Bucket bucket, Expiry expiry) {
         checkOpen();
         return new TransactionSource(
@@ -290,7 +315,7 @@ final class StoreTransaction implements Transaction {
         if (!write.isLiveAt(clock.millis())) {
             return false;
         }
-        reads.expiresAt(write.expiryMillis());
+        reads.expiresAt(ignoresExpiry ? Operation.NEVER : write.expiryMillis());
         return true;
     }
 
@@ -298,7 +323,7 @@ final class StoreTransaction implements Transaction {
     void sees(long expiryMillis) {
         synchronized (lock) {
             checkOpen();
-            reads.expiresAt(expiryMillis);
+            reads.expiresAt(ignoresExpiry ? Operation.NEVER : expiryMillis);
             checkNotExpired();
         }
     }

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the typed buckets to their store. Thread-safe. */
 final class StoreTypes implements Host {
@@ -129,12 +131,12 @@ final class StoreTypes implements Host {
     }
 
     @Override
-    public void write(Consumer<Batch> operations) {
+    public void write(Consumer<Batch> operations, Durability durability) {
         BatchBuilder batch = BatchBuilder.of(parts);
         operations.accept(batch);
         Mutation mutation = batch.finish();
         if (mutation.operations() > 0) {
-            parts.groupCommit().write(mutation, durability());
+            parts.groupCommit().write(mutation, durability);
         }
     }
 
@@ -150,6 +152,21 @@ final class StoreTypes implements Host {
         } else {
             transaction.get(bucket, key);
         }
+    }
+
+    @Override
+    public <R extends @Nullable Object> R ignoringExpiry(
+            Transaction transaction, Supplier<R> operation) {
+        return transaction instanceof StoreTransaction own
+                ? own.ignoringExpiry(operation)
+                : operation.get();
+    }
+
+    @Override
+    public long sequence(@Nullable Transaction transaction) {
+        return transaction instanceof StoreTransaction own
+                ? own.sequence()
+                : parts.state().visibleSequence();
     }
 
     @Override

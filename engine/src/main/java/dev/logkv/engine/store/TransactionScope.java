@@ -88,7 +88,7 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
         String name = frame.getClassName();
         return !name.startsWith("dev.logkv.engine.")
                 && !name.startsWith("java.")
-                && !name.equals(Bucket.class.getName());
+                && !name.startsWith(Bucket.class.getName());
     }
 
     /** Throws if the calling thread is inside a callback, where direct writes are not allowed. */

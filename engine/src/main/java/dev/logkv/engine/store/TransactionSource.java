@@ -1,7 +1,7 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
-import dev.logkv.Cursor;
+import dev.logkv.BucketReader;
 import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
@@ -22,18 +22,8 @@ record TransactionSource(
         implements MapSource {
 
     @Override
-    public byte @Nullable [] get(byte[] key) {
-        return transaction.get(bucket, key);
-    }
-
-    @Override
-    public boolean contains(byte[] key) {
-        return transaction.<Boolean>read(bucket, key, _ -> true) != null;
-    }
-
-    @Override
-    public Cursor scan(Range range) {
-        return transaction.scan(bucket, range);
+    public BucketReader reader() {
+        return transaction.reader(bucket);
     }
 
     @Override

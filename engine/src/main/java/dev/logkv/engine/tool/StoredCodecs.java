@@ -1,7 +1,8 @@
 package dev.logkv.engine.tool;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.index.Rows;
+import dev.logkv.engine.index.History;
+import dev.logkv.engine.index.TypedBuckets;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaCodec;
 import java.util.List;
@@ -17,15 +18,24 @@ public final class StoredCodecs {
     private final Schema keys;
     private final Schema values;
 
-    private StoredCodecs(Rows.CodecRow row) {
-        this.keys = Schema.parse(row.keys());
-        this.values = Schema.parse(row.values());
+    private StoredCodecs(History history) {
+        this.keys = history.keys();
+        this.values = history.values();
     }
 
-    /** Returns the codecs of a bucket, or null if it was never opened as a typed bucket. */
+    /**
+     * Returns the codecs of a bucket, or null if it was never opened as a typed bucket.
+     *
+     * @throws IllegalStateException if a migration of the bucket is unfinished
+     */
     public static @Nullable StoredCodecs of(LogKV db, String bucket) {
-        Rows.CodecRow row = Rows.codecsOf(db, bucket);
-        return row == null ? null : new StoredCodecs(row);
+        History history = History.read(db.findBucket(TypedBuckets.TYPES), bucket);
+        if (history != null && history.isMigrating()) {
+            throw new IllegalStateException(
+                    "a migration of bucket '%s' is unfinished; let its program open the bucket to finish it"
+                            .formatted(bucket));
+        }
+        return history == null ? null : new StoredCodecs(history);
     }
 
     public Object decodeKey(byte[] key) {

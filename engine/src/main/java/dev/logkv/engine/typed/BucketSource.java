@@ -1,7 +1,7 @@
 package dev.logkv.engine.typed;
 
 import dev.logkv.Bucket;
-import dev.logkv.Cursor;
+import dev.logkv.BucketReader;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
 import java.util.function.UnaryOperator;
@@ -23,18 +23,8 @@ public class BucketSource implements MapSource {
     }
 
     @Override
-    public byte @Nullable [] get(byte[] key) {
-        return bucket.get(key);
-    }
-
-    @Override
-    public boolean contains(byte[] key) {
-        return bucket.<Boolean>read(key, _ -> true) != null;
-    }
-
-    @Override
-    public Cursor scan(Range range) {
-        return bucket.scan(range);
+    public BucketReader reader() {
+        return bucket;
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,29 @@ public record CollectionCodec<T>(
     @SuppressWarnings("unchecked") // decoded entries have the codecs' types
     public static <K, V> Codec<Map<K, V>> ofMap(Codec<K> keys, Codec<V> values) {
         return (Codec<Map<K, V>>) ofMap(Frame.of(keys, false), Frame.of(values, false));
+    }
+
+    /** Returns a codec for sets of an enum's constants. */
+    @SuppressWarnings("unchecked") // decoded elements are constants of the enum
+    public static <E extends Enum<E>> Codec<EnumSet<E>> ofEnumSet(Class<E> type) {
+        return (Codec<EnumSet<E>>) ofEnumSet(type, Frame.of(Scalars.ofEnum(type), false));
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the type of an EnumSet's elements is an enum
+    static Codec<?> ofEnumSet(Class<?> type, Frame element) {
+        return new CollectionCodec<Set<Object>>(
+                Schema.SET,
+                List.of(element.declaredAs(int.class)), // like a primitive, it is never null
+                set -> sorted(set.stream(), element::write),
+                bytes -> {
+                    List<@Nullable Object> elements = new ListCodec(element).decode(bytes);
+                    if (elements.contains(null)) {
+                        throw Malformed.bytes("an EnumSet without null", bytes);
+                    }
+                    Set<Object> set = EnumSet.noneOf((Class) type);
+                    set.addAll(elements);
+                    return set;
+                });
     }
 
     static Codec<?> ofSet(Frame element) {

@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +63,10 @@ final class ComponentCodecs {
             RecordShape.Component component = shape.components().get(i);
             Codec<?> given = byName.get(component.name());
             try {
-                found.add(given == null ? frame(component.type()) : Frame.of(given, false));
+                found.add(
+                        given == null
+                                ? frame(component.type())
+                                : Frame.of(given, false).declaredAs(component.type()));
             } catch (IllegalArgumentException e) {
                 throw Malformed.at(shape.place(i), e);
             }
@@ -74,7 +78,7 @@ final class ComponentCodecs {
         Class<?> raw = Types.rawWrapper(type);
         return raw == Optional.class && !known.containsKey(raw)
                 ? Frame.of(codec(Types.argument(type, 0)), true)
-                : Frame.of(codec(type), false);
+                : Frame.of(codec(type), false).declaredAs(type);
     }
 
     private Codec<?> codec(Type type) {
@@ -91,6 +95,10 @@ final class ComponentCodecs {
         }
         if (raw == Set.class) {
             return CollectionCodec.ofSet(frame(Types.argument(type, 0)));
+        }
+        if (raw == EnumSet.class) {
+            Type element = Types.argument(type, 0);
+            return CollectionCodec.ofEnumSet(Types.rawWrapper(element), frame(element));
         }
         if (raw == Map.class) {
             return CollectionCodec.ofMap(

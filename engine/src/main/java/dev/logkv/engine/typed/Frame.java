@@ -3,6 +3,7 @@ package dev.logkv.engine.typed;
 import dev.logkv.Codec;
 import dev.logkv.engine.codec.Varint;
 import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Optional}.
  *
  * @param isOptional whether the value is an {@code Optional}, whose content {@code codec} encodes
+ * @param isPrimitive whether the declared type rejects null
  */
-record Frame(Codec<Object> codec, boolean isOptional) {
+record Frame(Codec<Object> codec, boolean isOptional, boolean isPrimitive) {
 
     @SuppressWarnings("unchecked") // encoding rejects a value of the wrong type
     static Frame of(Codec<?> codec, boolean isOptional) {
-        return new Frame((Codec<Object>) codec, isOptional);
+        return new Frame((Codec<Object>) codec, isOptional, false);
+    }
+
+    /** Returns this frame for a declared type. */
+    Frame declaredAs(Type type) {
+        return new Frame(codec, isOptional, type instanceof Class<?> plain && plain.isPrimitive());
     }
 
     void write(@Nullable Object value, ByteArrayOutputStream target) {

@@ -6,10 +6,12 @@ import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,11 @@ public final class KeyTuple<T> implements TupleCodec<T> {
 
     /** Returns a codec for lists that have one element per part codec. */
     public static TupleCodec<List<Object>> ofList(List<KeyCodec<?>> parts) {
-        return new KeyTuple<>(untyped(parts), List.of(), List::toArray, List::of);
+        return new KeyTuple<>(
+                untyped(parts),
+                List.of(),
+                List::toArray,
+                values -> Collections.unmodifiableList(Arrays.asList(values)));
     }
 
     /**
@@ -143,7 +149,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     }
 
     @Override
-    public byte[] prefix(Object... firstParts) {
+    public byte[] prefix(@Nullable Object... firstParts) {
         if (firstParts.length > parts.size()) {
             throw new IllegalArgumentException(
                     "the prefix has "
@@ -164,10 +170,13 @@ public final class KeyTuple<T> implements TupleCodec<T> {
         return key;
     }
 
+    @SuppressWarnings("NullAway") // a nullable codec takes null, which its type cannot express
     private byte[] encodePart(int index, @Nullable Object value) {
-        if (value == null) {
+        if (value == null && !NullableCodec.acceptsNull(parts.get(index))) {
             throw new IllegalArgumentException(
-                    "part " + (index + 1) + " of a key is null; key parts must not be null");
+                    "part "
+                            + (index + 1)
+                            + " of a key is null; key parts must not be null, unless their codec is nullable()");
         }
         try {
             return KeyPart.encode(parts.get(index), value);
@@ -200,6 +209,11 @@ public final class KeyTuple<T> implements TupleCodec<T> {
 
     @Override
     public TupleCodec<T> reversed() {
-        return new KeyTuple<>(parts.stream().map(KeyCodec::reversed).toList(), names, split, join);
+        return withParts(KeyCodec::reversed);
+    }
+
+    /** Returns a codec for the same type, with another encoding of each part. */
+    TupleCodec<T> withParts(UnaryOperator<KeyCodec<Object>> change) {
+        return new KeyTuple<>(parts.stream().map(change).toList(), names, split, join);
     }
 }

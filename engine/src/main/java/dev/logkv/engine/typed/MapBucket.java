@@ -68,18 +68,18 @@ final class MapBucket<K, V> {
     }
 
     boolean contains(byte[] key) {
-        return bucket.contains(key);
+        return bucket.reader().<Boolean>read(key, value -> true) != null;
     }
 
     @Nullable V get(byte[] key) {
-        return decode(bucket.get(key));
+        return decode(bucket.reader().get(key));
     }
 
     /** Stores a value and returns the old one. */
     @Nullable V put(byte[] key, V value) {
         byte[] next = values.encode(value);
         while (true) {
-            byte[] present = bucket.get(key);
+            byte[] present = bucket.reader().get(key);
             V old = decode(present); // decode before writing, because decoding may fail
             if (bucket.compareAndSet(key, present, next)) {
                 return old;
@@ -100,7 +100,7 @@ final class MapBucket<K, V> {
     @Nullable V replace(byte[] key, Predicate<V> condition, @Nullable V next) {
         byte[] replacement = next == null ? null : values.encode(next);
         while (true) {
-            byte[] present = bucket.get(key);
+            byte[] present = bucket.reader().get(key);
             if (present == null) {
                 return null;
             }
@@ -143,7 +143,7 @@ final class MapBucket<K, V> {
 
     /** Returns the first entry of a range in its direction, or null if there is none. */
     private @Nullable StoredEntry first(Range range, boolean hasValue) {
-        try (Cursor cursor = bucket.scan(range.limit(1))) {
+        try (Cursor cursor = bucket.reader().scan(range.limit(1))) {
             return cursor.next() ? StoredEntry.at(cursor, hasValue) : null;
         }
     }
@@ -161,7 +161,7 @@ final class MapBucket<K, V> {
     /** Counts the entries of a range by scanning it. */
     int count(Range range) {
         int count = 0;
-        try (Cursor cursor = bucket.scan(range)) {
+        try (Cursor cursor = bucket.reader().scan(range)) {
             while (count < Integer.MAX_VALUE && cursor.next()) {
                 count++;
             }

@@ -1,6 +1,6 @@
 package dev.logkv.engine.typed;
 
-import dev.logkv.Cursor;
+import dev.logkv.BucketReader;
 import dev.logkv.Range;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface MapSource {
 
-    byte @Nullable [] get(byte[] key);
-
-    /** Returns whether a key is present, without copying its value. */
-    boolean contains(byte[] key);
-
-    Cursor scan(Range range);
+    BucketReader reader();
 
     /** Returns whether an iterator may prefetch entries. */
     boolean allowsReadAhead();

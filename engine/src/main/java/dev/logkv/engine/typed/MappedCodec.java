@@ -3,6 +3,7 @@ package dev.logkv.engine.typed;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.KeyCodec;
+import java.util.List;
 import java.util.function.Function;
 
 /** A key codec that converts keys to another type and delegates to that type's codec. */
@@ -12,30 +13,35 @@ public final class MappedCodec<T, U> implements KeyCodec<U> {
     private final Function<? super T, ? extends U> decode;
     private final Function<? super U, ? extends T> encode;
 
-    private final boolean isEnum;
+    private final List<String> constants;
 
     /** Creates the codec. The functions must be inverses of each other. */
     public MappedCodec(
             KeyCodec<T> stored,
             Function<? super T, ? extends U> decode,
             Function<? super U, ? extends T> encode) {
-        this(stored, decode, encode, false);
+        this(stored, decode, encode, List.of());
     }
 
     MappedCodec(
             KeyCodec<T> stored,
             Function<? super T, ? extends U> decode,
             Function<? super U, ? extends T> encode,
-            boolean isEnum) {
-        this.isEnum = isEnum;
+            List<String> constants) {
+        this.constants = constants;
         this.stored = stored;
         this.decode = requireNonNull(decode);
         this.encode = requireNonNull(encode);
     }
 
-    /** Returns whether the functions are the built-in ones for an enum. */
-    boolean isEnum() {
-        return isEnum;
+    /** Returns the sorted names of an enum's constants, or nothing for the program's functions. */
+    List<String> constants() {
+        return constants;
+    }
+
+    /** Returns this codec with another encoding of the stored type. */
+    KeyCodec<U> over(KeyCodec<T> other) {
+        return new MappedCodec<>(other, decode, encode, constants);
     }
 
     KeyCodec<T> stored() {

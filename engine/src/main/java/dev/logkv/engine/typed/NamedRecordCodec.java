@@ -5,6 +5,8 @@ import dev.logkv.FormerNames;
 import dev.logkv.RemovedComponents;
 import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,10 +35,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     private static final int VERSION = 1;
 
     /** Marker, version and number of components. */
-    private static final int HEADER_BYTES = 3;
+    static final int HEADER_BYTES = 3;
 
     /** The index that marks a removed component. */
-    private static final int REMOVED = -1;
+    static final int REMOVED = -1;
 
     static final Frame TEXT = Frame.of(Scalars.STRING, false);
     private static final Frame SKIPPED = Frame.of(Scalars.BYTES, false);
@@ -100,6 +102,15 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return frames;
     }
 
+    String tag(int index) {
+        return tags.get(index);
+    }
+
+    /** Returns the index of the component with a stored name, {@link #REMOVED}, or null. */
+    @Nullable Integer find(String name) {
+        return indexes.get(name);
+    }
+
     /** Maps each former name to the current one, and each removed name to the empty string. */
     SortedMap<String, String> formerNames() {
         var former = new TreeMap<String, String>();
@@ -112,7 +123,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         var components = type.getRecordComponents();
         for (int i = 0; i < components.length; i++) {
             declare(i, name(i));
-            FormerNames former = components[i].getAnnotation(FormerNames.class);
+            FormerNames former = formerNames(components[i]);
             if (former != null) {
                 declare(i, former.value());
             }
@@ -121,6 +132,17 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         if (removed != null) {
             declare(REMOVED, removed.value());
         }
+    }
+
+    /** Kotlin annotates the field of a component, and Java both. */
+    private static @Nullable FormerNames formerNames(RecordComponent component) {
+        for (Field field : component.getDeclaringRecord().getDeclaredFields()) {
+            if (field.getName().equals(component.getName())
+                    && field.isAnnotationPresent(FormerNames.class)) {
+                return field.getAnnotation(FormerNames.class);
+            }
+        }
+        return component.getAnnotation(FormerNames.class); // compiled with an earlier release
     }
 
     private void declare(int index, String... names) {
@@ -229,7 +251,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                                 + TypeTags.describe(tag)
                                 + ", declared as "
                                 + TypeTags.describe(tags.get(index))
-                                + "; keep its type, and add a component for the new one");
+                                + "; keep its type, or convert the stored values");
             }
             return frames.get(index).read(source);
         } catch (IllegalArgumentException e) {

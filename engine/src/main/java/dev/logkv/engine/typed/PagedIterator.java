@@ -116,7 +116,7 @@ final class PagedIterator<E> implements Iterator<E> {
         var entries = new ArrayDeque<StoredEntry>();
         int wanted = bucket.allowsReadAhead() ? pageEntries : 1;
         boolean isEnd = false;
-        try (Cursor cursor = bucket.scan(rest)) {
+        try (Cursor cursor = bucket.reader().scan(rest)) {
             long bytes = 0;
             while (!isEnd && entries.size() < wanted && bytes < PAGE_BYTES) {
                 isEnd = !cursor.next();

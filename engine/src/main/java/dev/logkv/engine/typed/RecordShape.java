@@ -54,6 +54,7 @@ final class RecordShape<T extends Record> {
             }
             MethodHandle constructor =
                     lookup.findConstructor(type, MethodType.methodType(void.class, types))
+                            .asFixedArity() // or varargs would wrap the array in another
                             .asSpreader(Object[].class, types.size())
                             .asType(MethodType.methodType(Record.class, Object[].class));
             return new RecordShape<>(

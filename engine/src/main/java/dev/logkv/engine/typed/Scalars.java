@@ -4,6 +4,7 @@ import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,8 +12,14 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Currency;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +31,16 @@ public final class Scalars {
     public static final KeyCodec<String> STRING = new StringCodec();
 
     public static final KeyCodec<byte[]> BYTES = new BytesCodec();
+
+    public static final KeyCodec<Byte> BYTE =
+            new FixedCodec<>(
+                    "a byte",
+                    1,
+                    (target, value) -> target.put((byte) (value ^ Byte.MIN_VALUE)),
+                    source -> (byte) (source.get() ^ Byte.MIN_VALUE));
+
+    public static final KeyCodec<Character> CHAR =
+            new FixedCodec<>("a char", Character.BYTES, ByteBuffer::putChar, ByteBuffer::getChar);
 
     public static final KeyCodec<Short> SHORT =
             new FixedCodec<>(
@@ -110,7 +127,15 @@ public final class Scalars {
                     Map.entry(LocalTime.class, Times.TIME),
                     Map.entry(LocalDateTime.class, Times.DATE_TIME),
                     Map.entry(OffsetDateTime.class, Times.OFFSET_DATE_TIME),
-                    Map.entry(Duration.class, Times.DURATION));
+                    Map.entry(Duration.class, Times.DURATION),
+                    Map.entry(Byte.class, BYTE),
+                    Map.entry(Character.class, CHAR),
+                    Map.entry(YearMonth.class, Times.YEAR_MONTH),
+                    Map.entry(ZonedDateTime.class, Times.ZONED_DATE_TIME),
+                    Map.entry(ZoneId.class, TextCodec.ZONE),
+                    Map.entry(Currency.class, TextCodec.CURRENCY),
+                    Map.entry(Locale.class, TextCodec.LOCALE),
+                    Map.entry(URI.class, TextCodec.URIS));
 
     private static final long NAN_BITS = Double.doubleToLongBits(Double.NaN);
 
@@ -121,7 +146,10 @@ public final class Scalars {
     /** Returns a codec that stores enum constants by name. */
     public static <E extends Enum<E>> KeyCodec<E> ofEnum(Class<E> type) {
         return new MappedCodec<String, E>(
-                STRING, name -> Enum.valueOf(type, name), Enum::name, true);
+                STRING,
+                name -> Enum.valueOf(type, name),
+                Enum::name,
+                Stream.of(type.getEnumConstants()).map(Enum::name).sorted().toList());
     }
 
     /** Returns the built-in codec for a non-primitive class, or null if it is not a scalar type. */

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import java.text.ParsePosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param label the name of a component, or empty
  * @param kind the name of a scalar codec, or one of the constants
+ * @param notes what the kind does not tell about the declared type. Release 045537da recorded none
  */
-public record Schema(String label, String kind, List<Schema> parts) {
+public record Schema(String label, String kind, Map<String, String> notes, List<Schema> parts) {
 
-    // On disk: never change a kind.
+    // On disk: never change a kind or a note.
     static final String KEY = "key";
     static final String REVERSED = "reversed";
+    static final String NULLABLE = "nullable";
     static final String RECORD = "record";
     static final String NAMED = "named";
     static final String SEALED = "sealed";
@@ -37,6 +41,21 @@ public record Schema(String label, String kind, List<Schema> parts) {
 
     /** An enclosing schema of a recursive type. The number of levels follows. */
     static final String UP = "up";
+
+    static final String TAG = "tag";
+    static final String ENUM = "enum";
+    static final String REQUIRED = "required";
+    static final String MAPPED = "mapped";
+
+    /** Marks a schema whose notes are unknown. */
+    public static final String BARE = "bare";
+
+    /** In a {@link #union}, marks a part that the newest schema lacks. It is never stored. */
+    static final String EARLIER = "earlier";
+
+    Schema(String label, String kind, List<Schema> parts) {
+        this(label, kind, Map.of(), parts);
+    }
 
     static Schema of(String kind, Schema... parts) {
         return new Schema("", kind, List.of(parts));
@@ -57,10 +76,16 @@ public record Schema(String label, String kind, List<Schema> parts) {
 
     private static Schema parse(String text, ParsePosition at) {
         String label = "";
-        String kind = word(text, at);
+        String kind = upTo(":(,){", text, at);
         if (skips(text, at, ":")) {
             label = kind;
-            kind = word(text, at);
+            kind = upTo(":(,){", text, at);
+        }
+        var notes = new TreeMap<String, String>();
+        while (skips(text, at, "{")) {
+            String name = upTo("=}", text, at);
+            notes.put(name, skips(text, at, "=") ? upTo("}", text, at) : "");
+            skips(text, at, "}");
         }
         var parts = new ArrayList<Schema>();
         if (skips(text, at, "(")) {
@@ -69,12 +94,12 @@ public record Schema(String label, String kind, List<Schema> parts) {
             } while (skips(text, at, ","));
             skips(text, at, ")");
         }
-        return new Schema(label, kind, List.copyOf(parts));
+        return new Schema(label, kind, notes, List.copyOf(parts));
     }
 
-    private static String word(String text, ParsePosition at) {
+    private static String upTo(String ends, String text, ParsePosition at) {
         int from = at.getIndex();
-        while (at.getIndex() < text.length() && ":(,)".indexOf(text.charAt(at.getIndex())) < 0) {
+        while (at.getIndex() < text.length() && ends.indexOf(text.charAt(at.getIndex())) < 0) {
             at.setIndex(at.getIndex() + 1);
         }
         return text.substring(from, at.getIndex());
@@ -87,7 +112,34 @@ public record Schema(String label, String kind, List<Schema> parts) {
     }
 
     Schema labeled(String name) {
-        return new Schema(name, kind, parts);
+        return new Schema(name, kind, notes, parts);
+    }
+
+    /** Returns this schema with a further note. */
+    public Schema noted(String name, String value) {
+        var all = new TreeMap<>(notes);
+        all.put(name, value);
+        return new Schema(label, kind, all, parts);
+    }
+
+    /** Returns this schema without notes, which describes only the encoding. */
+    public Schema plain() {
+        return new Schema(label, kind, parts.stream().map(Schema::plain).toList());
+    }
+
+    /** Returns the type tag of a named record's component, or null if it is unknown. */
+    @Nullable String tag() {
+        return notes.get(TAG);
+    }
+
+    /** Returns the constants of an enum, or nothing. */
+    List<String> constants() {
+        return notes.containsKey(ENUM) ? List.of(notes.get(ENUM).split("/", -1)) : List.of();
+    }
+
+    /** Returns whether the type is primitive, and so cannot be null. */
+    boolean isRequired() {
+        return notes.containsKey(REQUIRED);
     }
 
     /** Returns whether this describes keys with components. */
@@ -101,39 +153,46 @@ public record Schema(String label, String kind, List<Schema> parts) {
         return label.isEmpty() ? inner : Stream.concat(Stream.of(label), inner);
     }
 
-    /** Returns whether any part is encoded by a codec of the program, of which nothing is known. */
-    public boolean hasCustomPart() {
-        return kind.startsWith(CUSTOM) || parts.stream().anyMatch(Schema::hasCustomPart);
+    /** Returns whether a function of the program takes part in the encoding. */
+    public boolean hasFunction() {
+        return kind.startsWith(CUSTOM)
+                || notes.containsKey(MAPPED)
+                || parts.stream().anyMatch(Schema::hasFunction);
     }
 
-    /** Returns whether a codec with this schema can read what one with the other has written. */
-    public boolean reads(Schema stored) {
-        if (!kind.equals(stored.kind)) {
-            return false;
+    /** Returns whether any part of a key is in descending order. */
+    public boolean hasReversedPart() {
+        return kind.equals(REVERSED) || parts.stream().anyMatch(Schema::hasReversedPart);
+    }
+
+    /** Returns this schema, with the parts of an earlier one that it does not mention. */
+    public Schema union(Schema earlier) {
+        if (!kind.equals(earlier.kind)) {
+            return this;
         }
-        if (kind.equals(NAMED) || kind.equals(SEALED)) {
-            return stored.parts.stream().allMatch(this::readsByName);
-        }
-        int count = stored.parts.size();
-        if (kind.equals(RECORD) ? parts.size() < count : parts.size() != count) {
-            return false;
-        }
-        for (int i = 0; i < count; i++) {
-            Schema part = stored.parts.get(i);
-            boolean hasMoved = !part.label.equals(parts.get(i).label) && part(part.label) != null;
-            if (hasMoved || !parts.get(i).reads(part)) {
-                return false;
+        var all = new ArrayList<>(parts);
+        List<String> labels = parts.stream().map(Schema::label).toList();
+        for (int i = 0; i < earlier.parts.size(); i++) {
+            Schema part = earlier.parts.get(i);
+            int own = isByName() ? labels.indexOf(part.label) : i;
+            if (own < 0 || own >= parts.size()) {
+                all.add(part.noted(EARLIER, ""));
+            } else {
+                all.set(own, parts.get(own).union(part));
             }
         }
-        return true;
+        return new Schema(label, kind, notes, List.copyOf(all));
     }
 
-    private boolean readsByName(Schema stored) {
-        if (stored.kind.equals(NOW) || stored.kind.equals(REMOVED)) {
-            return true; // a program may forget old names once it has rewritten its values
-        }
-        Schema own = part(stored.label);
-        return own != null && (own.kind.equals(REMOVED) || own.reads(stored));
+    /** Returns whether a {@link #union} has components that only an earlier schema has. */
+    public boolean hasEarlierPart() {
+        return (notes.containsKey(EARLIER) && !kind.equals(NOW) && !kind.equals(REMOVED))
+                || parts.stream().anyMatch(Schema::hasEarlierPart);
+    }
+
+    /** Returns whether parts are matched by their labels instead of their positions. */
+    boolean isByName() {
+        return kind.equals(NAMED) || kind.equals(SEALED);
     }
 
     /** Returns the part that has, or formerly had, a label. */
@@ -149,6 +208,10 @@ public record Schema(String label, String kind, List<Schema> parts) {
     @Override
     public String toString() {
         return (label.isEmpty() ? kind : label + ":" + kind)
+                + notes.entrySet().stream()
+                        .map(note -> note.getValue().isEmpty() ? note.getKey() : note.toString())
+                        .map(note -> "{" + note + "}")
+                        .collect(joining())
                 + (parts.isEmpty()
                         ? ""
                         : parts.stream().map(Schema::toString).collect(joining(",", "(", ")")));

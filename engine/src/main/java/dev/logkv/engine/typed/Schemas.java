@@ -10,9 +10,13 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Schemas {
 
     /** A scalar codec, with its kind and the parser of its values' text. */
-    record Scalar(String kind, Codec<?> codec, Function<String, ?> parser) {}
+    record Scalar(String kind, Codec<?> codec, Function<String, ?> parser) {
+        /** Returns the text that the parser reads. */
+        static String text(Object value) {
+            return value instanceof Locale locale ? locale.toLanguageTag() : value.toString();
+        }
+    }
 
     /** On disk: never change a kind. */
     private static final List<Scalar> SCALARS =
@@ -44,7 +53,15 @@ public final class Schemas {
                     new Scalar("time", Times.TIME, LocalTime::parse),
                     new Scalar("dateTime", Times.DATE_TIME, LocalDateTime::parse),
                     new Scalar("offsetDateTime", Times.OFFSET_DATE_TIME, OffsetDateTime::parse),
-                    new Scalar("duration", Times.DURATION, Duration::parse));
+                    new Scalar("duration", Times.DURATION, Duration::parse),
+                    new Scalar("byte", Scalars.BYTE, Byte::valueOf),
+                    new Scalar("char", Scalars.CHAR, Schemas::parseChar),
+                    new Scalar("yearMonth", Times.YEAR_MONTH, Schemas::parseYearMonth),
+                    new Scalar("zonedDateTime", Times.ZONED_DATE_TIME, ZonedDateTime::parse),
+                    new Scalar("zone", TextCodec.ZONE, TextCodec.ZONE::parse),
+                    new Scalar("currency", TextCodec.CURRENCY, TextCodec.CURRENCY::parse),
+                    new Scalar("locale", TextCodec.LOCALE, TextCodec.LOCALE::parse),
+                    new Scalar("uri", TextCodec.URIS, TextCodec.URIS::parse));
 
     /** The codecs that enclose the one being described, innermost first. */
     private final List<Codec<?>> enclosing = new ArrayList<>();
@@ -64,7 +81,7 @@ public final class Schemas {
      */
     public static boolean isLossless(Codec<?> codec) {
         var schemas = new Schemas();
-        return !schemas.describe(codec).hasCustomPart() && !schemas.mayConvert;
+        return !schemas.describe(codec).hasFunction() && !schemas.mayConvert;
     }
 
     /** Returns the scalar of a kind, or null. */
@@ -78,8 +95,10 @@ public final class Schemas {
                         || (codec instanceof CollectionCodec<?> collection
                                 && !collection.kind().equals(Schema.LIST));
         if (codec instanceof MappedCodec<?, ?> mapped) {
-            mayConvert |= !mapped.isEnum();
-            return describe(mapped.stored());
+            Schema stored = describe(mapped.stored());
+            return mapped.constants().isEmpty()
+                    ? stored.noted(Schema.MAPPED, "")
+                    : stored.noted(Schema.ENUM, String.join("/", mapped.constants()));
         }
         for (int i = 0; i < enclosing.size(); i++) {
             if (enclosing.get(i) == codec) {
@@ -91,18 +110,20 @@ public final class Schemas {
                 switch (codec) {
                     case ReversedCodec<?> reversed ->
                             Schema.of(Schema.REVERSED, describe(reversed.reversed()));
-                    case KeyTuple<?> key -> composite(Schema.KEY, key.names(), key.parts());
+                    case NullableCodec<?> nullable ->
+                            Schema.of(Schema.NULLABLE, describe(nullable.present()));
+                    case KeyTuple<?> key -> composite(Schema.KEY, key.names(), frames(key.parts()));
                     case ListCodec list -> Schema.of(Schema.LIST, describe(list.element().codec()));
                     case CollectionCodec<?> collection ->
-                            composite(collection.kind(), List.of(), codecs(collection.frames()));
+                            composite(collection.kind(), List.of(), collection.frames());
                     case RecordCodec<?> record ->
-                            composite(Schema.RECORD, record.names(), codecs(record.frames()));
+                            composite(Schema.RECORD, record.names(), record.frames());
                     case NamedRecordCodec<?> record -> named(record);
                     case SealedCodec<?> sealed ->
                             composite(
                                     Schema.SEALED,
                                     List.copyOf(sealed.alternatives().keySet()),
-                                    List.copyOf(sealed.alternatives().values()));
+                                    frames(sealed.alternatives().values()));
                     default -> leaf(codec);
                 };
         enclosing.removeFirst();
@@ -110,8 +131,10 @@ public final class Schemas {
     }
 
     private Schema named(NamedRecordCodec<?> record) {
-        Schema current = composite(Schema.NAMED, record.names(), codecs(record.frames()));
-        var parts = new ArrayList<>(current.parts());
+        Schema current = composite(Schema.NAMED, record.names(), record.frames());
+        var parts = new ArrayList<Schema>();
+        current.parts()
+                .forEach(part -> parts.add(part.noted(Schema.TAG, record.tag(parts.size()))));
         record.formerNames()
                 .forEach(
                         (former, name) ->
@@ -123,16 +146,18 @@ public final class Schemas {
         return new Schema("", Schema.NAMED, List.copyOf(parts));
     }
 
-    private Schema composite(String kind, List<String> names, List<? extends Codec<?>> codecs) {
+    private Schema composite(String kind, List<String> names, List<Frame> frames) {
         var parts = new ArrayList<Schema>();
-        for (int i = 0; i < codecs.size(); i++) {
-            parts.add(describe(codecs.get(i)).labeled(names.isEmpty() ? "" : names.get(i)));
+        for (Frame frame : frames) {
+            Schema part =
+                    describe(frame.codec()).labeled(names.isEmpty() ? "" : names.get(parts.size()));
+            parts.add(frame.isPrimitive() ? part.noted(Schema.REQUIRED, "") : part);
         }
         return new Schema("", kind, List.copyOf(parts));
     }
 
-    private static List<Codec<Object>> codecs(List<Frame> frames) {
-        return frames.stream().map(Frame::codec).toList();
+    private static List<Frame> frames(Collection<? extends Codec<?>> codecs) {
+        return codecs.stream().map(codec -> Frame.of(codec, false)).toList();
     }
 
     private static Schema leaf(Codec<?> codec) {
@@ -150,5 +175,17 @@ public final class Schemas {
             throw new IllegalArgumentException("must be true or false");
         }
         return text.equals("true");
+    }
+
+    private static Character parseChar(String text) {
+        if (text.length() != 1) {
+            throw new IllegalArgumentException("must be one character");
+        }
+        return text.charAt(0);
+    }
+
+    /** Unlike {@link YearMonth#parse}, reads the text of a year after 9999, which has no sign. */
+    private static YearMonth parseYearMonth(String text) {
+        return YearMonth.parse(text.matches("[0-9]{5,}-.*") ? "+" + text : text);
     }
 }

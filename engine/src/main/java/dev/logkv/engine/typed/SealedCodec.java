@@ -75,7 +75,7 @@ public final class SealedCodec<T> implements Codec<T> {
         return type.cast(codec.decode(Arrays.copyOfRange(bytes, source.position(), bytes.length)));
     }
 
-    private Codec<Object> alternative(String name) {
+    Codec<Object> alternative(String name) {
         Codec<Object> codec = alternatives.get(name);
         if (codec == null) {
             throw new IllegalArgumentException(

@@ -1,15 +1,22 @@
 package dev.logkv.engine.typed;
 
+import static java.time.temporal.ChronoField.PROLEPTIC_MONTH;
+
 import dev.logkv.KeyCodec;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
+import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -62,6 +69,37 @@ public final class Times {
                     POINT_BYTES,
                     (target, value) -> point(target, value.getSeconds(), value.getNano()),
                     source -> Duration.ofSeconds(signed(source), nanos(source)));
+
+    public static final KeyCodec<YearMonth> YEAR_MONTH =
+            fixed(
+                    "a year and month",
+                    Long.BYTES,
+                    (target, value) ->
+                            target.putLong(value.getLong(PROLEPTIC_MONTH) ^ Long.MIN_VALUE),
+                    source -> YearMonth.of(0, 1).with(PROLEPTIC_MONTH, signed(source)));
+
+    /** The instant and the zone's id. Not the offset, which a change of the rules invalidates. */
+    public static final KeyCodec<ZonedDateTime> ZONED_DATE_TIME =
+            new KeyCodec<>() {
+                @Override
+                public byte[] encode(ZonedDateTime value) {
+                    byte[] zone = TextCodec.ZONE.encode(value.getZone());
+                    ByteBuffer target = ByteBuffer.allocate(POINT_BYTES + zone.length);
+                    return point(target, value.toEpochSecond(), value.getNano()).put(zone).array();
+                }
+
+                @Override
+                public ZonedDateTime decode(byte[] bytes) {
+                    try {
+                        ByteBuffer source = ByteBuffer.wrap(bytes);
+                        Instant instant = Instant.ofEpochSecond(signed(source), nanos(source));
+                        byte[] zone = Arrays.copyOfRange(bytes, POINT_BYTES, bytes.length);
+                        return instant.atZone(TextCodec.ZONE.decode(zone));
+                    } catch (DateTimeException | BufferUnderflowException e) {
+                        throw Malformed.at("a date and time with a zone", e);
+                    }
+                }
+            };
 
     private Times() {}
 

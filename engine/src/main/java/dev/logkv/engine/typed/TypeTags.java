@@ -6,13 +6,21 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.Currency;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +55,14 @@ final class TypeTags {
                     Map.entry(LocalDateTime.class, "l"),
                     Map.entry(OffsetDateTime.class, "o"),
                     Map.entry(Duration.class, "p"),
+                    Map.entry(Byte.class, "b"),
+                    Map.entry(Character.class, "C"),
+                    Map.entry(YearMonth.class, "y"),
+                    Map.entry(ZonedDateTime.class, "z"),
+                    Map.entry(ZoneId.class, "i"),
+                    Map.entry(Currency.class, "c"),
+                    Map.entry(Locale.class, "L"),
+                    Map.entry(URI.class, "u"),
                     Map.entry(Enum.class, "E"),
                     Map.entry(Record.class, "R"));
 
@@ -67,7 +83,7 @@ final class TypeTags {
         if (raw.isArray() && raw != byte[].class) {
             return LIST + of(raw.componentType(), codecs);
         }
-        if (raw == Set.class) {
+        if (raw == Set.class || raw == EnumSet.class) {
             return SET + of(Types.argument(type, 0), codecs);
         }
         if (raw == Map.class) {
@@ -80,6 +96,20 @@ final class TypeTags {
             return SEALED;
         }
         return requireNonNull(TAGS.get(raw.isEnum() || raw.isRecord() ? raw.getSuperclass() : raw));
+    }
+
+    /**
+     * Returns whether a stored tag is the declared one, or has an int or a float that it widens.
+     */
+    static boolean reads(String declared, String stored) {
+        String[] own = declared.split(",", -1);
+        String[] other = stored.split(",", -1);
+        for (int i = 0; i < Math.min(own.length, other.length); i++) {
+            if (!own[i].equals(other[i]) && other[i].matches("[\\[{<]*[IF]")) {
+                other[i] = other[i].replace('I', 'J').replace('F', 'D');
+            }
+        }
+        return Arrays.equals(own, other);
     }
 
     /** Returns the tag of a type whose codec the caller has passed. */

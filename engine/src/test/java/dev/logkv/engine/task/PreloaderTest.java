@@ -35,12 +35,12 @@ final class PreloaderTest {
 
     /**
      * The classes that an open store does not need, or that take too long. Opening a typed bucket
-     * initializes the last two.
+     * initializes the last three.
      */
     private static final Pattern OMITTED =
             Pattern.compile(
                     "\\.(admin|tool)\\.|FlightEvents|Recorder\\$Loaded"
-                            + "|index\\.Rows$|typed\\.Schemas$");
+                            + "|index\\.(Rows|History)$|typed\\.Schemas$");
 
     /** JDK classes that a small program first meets in a flush, a read or a checkpoint. */
     private static final List<String> OTHERS =

@@ -5,13 +5,18 @@ import static dev.logkv.tests.typed.Users.BY_PLACE;
 import static dev.logkv.tests.typed.Users.BY_TAG;
 import static dev.logkv.tests.typed.Users.user;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Expiry;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
+import dev.logkv.Migration;
 import dev.logkv.Range;
 import dev.logkv.build.GoldenArchive;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,6 +25,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Pins what docs/format/typed-buckets.md specifies. {@link #main} generated the golden files; never
@@ -27,9 +34,27 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TypedFormatTest {
 
-    private static final Path ENTRIES = Path.of("src/test/resources/golden/typed-v1.txt");
+    private static final Path ENTRIES = Path.of("src/test/resources/golden/typed-v2.txt");
+
+    enum State {
+        OPEN,
+        DONE
+    }
+
+    record Task1(String state) {}
+
+    record Task2(State state) {}
+
+    record Task3(State state, int size) {}
+
+    private static final Migration<Task2> TO_ENUM =
+            Migration.of(4, codec(Task1.class), old -> new Task2(State.valueOf(old.state)));
 
     @TempDir private Path store;
+
+    private static <T extends Record> Codec<T> codec(Class<T> type) {
+        return Codec.ofNamedRecord(MethodHandles.lookup(), type);
+    }
 
     /** Writes the listing and the archive that the two arguments name. */
     public static void main(String[] args) throws IOException {
@@ -38,7 +63,7 @@ class TypedFormatTest {
         GoldenArchive.pack(store, Path.of(args[1]));
     }
 
-    /** Writes a store, and returns its entries, with a placeholder for the random token. */
+    /** Writes a store, and returns its entries, with placeholders for what is random. */
     private static List<String> write(Path store) throws IOException {
         try (LogKV db = LogKV.open(store, Users.small().build())) {
             var users = Users.open(db, List.of(BY_EMAIL, BY_TAG));
@@ -46,6 +71,11 @@ class TypedFormatTest {
             users.put(2, user(null, "a"), Expiry.at(Instant.parse("3000-01-01T00:00:00Z")));
             Users.open(db, List.of(BY_PLACE.version(7).deferred()));
             users.put(3, user("eve"));
+            db.bucket("tasks", KeyCodec.ofLong(), codec(Task1.class)).insert(new Task1("OPEN"));
+            db.bucket("tasks", KeyCodec.ofLong(), codec(Task2.class), List.of(), List.of(TO_ENUM));
+            var tasks = db.bucket("tasks", KeyCodec.ofLong(), codec(Task3.class));
+            tasks.insert(new Task3(State.DONE, 7));
+            tasks.delete(tasks.insert(new Task3(State.DONE, 8)));
 
             byte[] token = Files.readAllBytes(store.resolve("000000000000.manifest.tmp"));
             token[0] ^= (byte) 0x80;
@@ -56,7 +86,8 @@ class TypedFormatTest {
                     while (cursor.next()) {
                         String value =
                                 hex.formatHex(cursor.value())
-                                        .replace(hex.formatHex(token), "TOKEN");
+                                        .replace(hex.formatHex(token), "TOKEN")
+                                        .replace(db.storeId().toString().replace("-", ""), "STORE");
                         lines.add(
                                 String.join(
                                         " ",
@@ -77,8 +108,32 @@ class TypedFormatTest {
     }
 
     @Test
-    void goldenStore_opensWithoutARebuild_andResumesItsBuild() throws IOException {
-        GoldenArchive.unpack("typed-v1.zip", store);
+    void goldenStore_remembersItsSchemasMigrationAndIds() throws IOException {
+        GoldenArchive.unpack("typed-v2.zip", store);
+
+        try (LogKV db = LogKV.open(store)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> db.bucket("tasks", KeyCodec.ofLong(), codec(Task1.class)))
+                    .withMessageContaining("migration 4");
+            var older =
+                    db.bucket(
+                            "tasks",
+                            KeyCodec.ofLong(),
+                            codec(Task2.class),
+                            List.of(),
+                            List.of(TO_ENUM));
+            older.put(2L, new Task2(State.OPEN));
+
+            assertThat(older.nextId()).isEqualTo(4);
+            assertThat(db.bucket("tasks", KeyCodec.ofLong(), codec(Task3.class)).query().values())
+                    .containsExactly(new Task3(State.OPEN, 0), new Task3(State.OPEN, 7));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"typed-v1.zip", "typed-v2.zip"})
+    void goldenStore_opensWithoutARebuild_andFinishesItsBuild(String archive) throws IOException {
+        GoldenArchive.unpack(archive, store);
 
         try (LogKV db = LogKV.open(store)) {
             var users =

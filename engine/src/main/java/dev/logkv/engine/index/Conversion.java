@@ -1,0 +1,104 @@
+package dev.logkv.engine.index;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Codec;
+import dev.logkv.Entry;
+import dev.logkv.Migration;
+import dev.logkv.ProgressListener;
+import dev.logkv.Transaction;
+import dev.logkv.engine.typed.Resolution;
+import org.jspecify.annotations.Nullable;
+
+/** Applies a {@link Migration} to the records of a bucket. Thread-safe. */
+final class Conversion<K, V> {
+
+    private final RecordCodecs<K, V> target;
+    private final RecordCodecs<K, ?> old;
+    private final Migration<V> migration;
+
+    Conversion(RecordCodecs<K, V> target, Migration<V> migration) {
+        this.target = target;
+        this.old = new RecordCodecs<>(target.bucket, target.keys, migration.oldCodec(), 0);
+        this.migration = migration;
+    }
+
+    /** Returns the codecs of the old records. */
+    RecordCodecs<K, ?> old() {
+        return old;
+    }
+
+    /** Returns codecs that read old records as new ones. No stored history has their number. */
+    RecordCodecs<K, V> trial() {
+        Codec<V> values =
+                Codec.of(target.values::encode, stored -> target.values.decode(convert(stored)));
+        return new RecordCodecs<>(target.bucket, target.keys, values, -target.migration);
+    }
+
+    private byte[] convert(byte[] stored) {
+        var resolution = new Resolution();
+        Object value = old.decode(stored, resolution);
+        if (resolution.hasUnknown()) {
+            value =
+                    old.values.decode(
+                            stored); // the function would lose it, so let the codec name it
+        }
+        return target.values.encode(migration.apply(value));
+    }
+
+    /** Returns the listener for the first or the second half of the work: 0 or 1. */
+    ProgressListener progress(int half) {
+        return (done, total) -> migration.listener().progress(half * total + done, 2 * total);
+    }
+
+    /**
+     * Rewrites the records. It leaves their index entries, which the {@link #trial} has built or
+     * compared, and which are compared again afterwards.
+     *
+     * @param begun the run to resume, or null to begin one
+     */
+    void rewrite(BucketIndexes bucket, History.@Nullable Run begun) {
+        History before = requireNonNull(bucket.history()).with(old.row());
+        Host host = bucket.host();
+        History.Run run =
+                begun != null
+                        ? begun
+                        : new History.Run(
+                                target.migration,
+                                before.migration(),
+                                target.row(),
+                                host.db().storeId(),
+                                0,
+                                new byte[0]);
+        if (begun == null) {
+            bucket.record(before.migrating(run, run.next())); // refuses the writers
+        }
+        byte[] start = requireNonNull(run.next());
+        History.Run fenced = start.length == 0 ? run.at(host.sequence(null), start) : run;
+        var work =
+                new Steps.Work() {
+                    @Override
+                    public long visit(Transaction transaction, Entry record) {
+                        byte[] value = convert(record.value());
+                        Upkeep.write(
+                                transaction,
+                                bucket.writable(),
+                                record.key(),
+                                value,
+                                record.expiry());
+                        return value.length;
+                    }
+
+                    @Override
+                    public void save(Transaction transaction, byte @Nullable [] next) {
+                        before.migrating(fenced, next)
+                                .write(transaction, bucket.types(), target.bucket);
+                    }
+                };
+        try {
+            new Steps(bucket, work).run(start, progress(1), () -> {});
+        } finally {
+            bucket.reload();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package dev.logkv.engine.index;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.index.Rows.CodecRow;
+import dev.logkv.engine.typed.KeyOrder;
+import dev.logkv.engine.typed.Resolution;
+import dev.logkv.engine.typed.Schema;
+import dev.logkv.engine.typed.Schemas;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codecs with which a program has opened a bucket. They also read and update the records of its
+ * other releases, and name a record that they cannot decode. Thread-safe.
+ */
+final class RecordCodecs<K, V> {
+
+    final String bucket;
+    final KeyCodec<K> keys;
+    final Codec<V> values;
+    final Schema keySchema;
+    final Schema valueSchema;
+    final KeyOrder<K> order;
+
+    /** The number of the migration after which these codecs apply. */
+    final int migration;
+
+    /** Whether a decoded value is known to equal the one that was encoded. */
+    final boolean isLossless;
+
+    /** Whether a record has needed its {@link Resolution}, so that others probably do. */
+    private volatile boolean resolvesFirst;
+
+    private volatile boolean mayHaveUnknown;
+
+    /** The last history that {@link #check} has accepted. */
+    private volatile @Nullable History accepted;
+
+    RecordCodecs(String bucket, KeyCodec<K> keys, Codec<V> values, int migration) {
+        this.bucket = bucket;
+        this.keys = requireNonNull(keys);
+        this.values = requireNonNull(values);
+        this.keySchema = Schemas.of(keys);
+        this.valueSchema = Schemas.of(values);
+        this.order = new KeyOrder<>(keys);
+        this.migration = migration;
+        this.isLossless = Schemas.isLossless(values);
+    }
+
+    CodecRow row() {
+        return new CodecRow(keySchema.toString(), valueSchema.toString());
+    }
+
+    /** Returns a hash that changes with these codecs, or with the keys of an index. */
+    String fingerprint(Schema indexKeys) {
+        byte[] text = (valueSchema + " " + indexKeys).getBytes(UTF_8);
+        return HexFormat.of().toHexDigits(KeyHash.of(migration, 0, text));
+    }
+
+    /**
+     * Notes what other handles of the bucket have recorded.
+     *
+     * @throws IllegalStateException if one has migrated the records
+     */
+    @SuppressWarnings("ReferenceEquality") // a change replaces the object
+    void check(@Nullable History history) {
+        if (history == accepted || history == null) {
+            return;
+        }
+        if (history.isMigrating() || history.migration() != migration) {
+            throw new IllegalStateException(
+                    "bucket '%s' was migrated after this handle was opened; open it again with the new codecs"
+                            .formatted(bucket));
+        }
+        if (valueSchema.union(history.values()).hasEarlierPart()) {
+            mayHaveUnknown = true;
+        }
+        accepted = history;
+    }
+
+    /** Returns whether a write must read the old record, to {@link #keep} parts of it. */
+    boolean mayHaveUnknown() {
+        return mayHaveUnknown;
+    }
+
+    V decode(byte[] key, byte[] stored) {
+        try {
+            return decode(stored, new Resolution());
+        } catch (RuntimeException e) {
+            var named =
+                    new IllegalArgumentException(
+                            "the record %s of bucket '%s' cannot be decoded: %s"
+                                    .formatted(show(key), bucket, e.getMessage()));
+            if (e instanceof IllegalArgumentException) {
+                named.initCause(e);
+                throw named;
+            }
+            e.addSuppressed(named); // the program may catch the type that its own codec throws
+            throw e;
+        }
+    }
+
+    /** Decodes a value. The resolution then tells whether it has unknown components. */
+    V decode(byte[] stored, Resolution resolution) {
+        if (resolvesFirst) {
+            return resolved(resolution.known(values, stored), resolution);
+        }
+        try {
+            return values.decode(stored);
+        } catch (IllegalArgumentException e) {
+            byte[] known = resolution.known(values, stored);
+            if (Arrays.equals(known, stored)) {
+                throw e;
+            }
+            V value = resolved(known, resolution);
+            resolvesFirst = true;
+            return value;
+        }
+    }
+
+    private V resolved(byte[] known, Resolution resolution) {
+        V value = values.decode(known);
+        if (resolution.hasUnknown() && !mayHaveUnknown) {
+            mayHaveUnknown = true; // as after an import, of which the history knows nothing
+        }
+        return value;
+    }
+
+    /** Returns a new value with the components of the stored one that these codecs lack. */
+    byte[] keep(byte[] key, byte[] stored, byte[] next) {
+        var resolution = new Resolution();
+        try {
+            decode(stored, resolution);
+        } catch (RuntimeException e) {
+            return next; // an unreadable record is replaced as a whole
+        }
+        try {
+            return resolution.hasUnknown() ? Resolution.keep(values, stored, next) : next;
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(
+                    "cannot update the record %s of bucket '%s': %s"
+                            .formatted(show(key), bucket, e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Returns the key of a record as text, for messages. */
+    String show(byte[] key) {
+        try {
+            return text(keys.decode(key));
+        } catch (RuntimeException e) {
+            return HexFormat.of().formatHex(key) + " (in hexadecimal)";
+        }
+    }
+
+    static String text(Object key) {
+        return key instanceof byte[] bytes ? Arrays.toString(bytes) : "'" + key + "'";
+    }
+}

@@ -1,0 +1,303 @@
+package dev.logkv.engine.typed;
+
+import dev.logkv.Codec;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a codec read and update the values that another release of its program has written. It
+ * rewrites their bytes, so the codecs themselves stay strict. Malformed bytes cause an {@link
+ * IllegalArgumentException}. Not thread-safe; an instance serves one value.
+ *
+ * <p>A component is <em>unknown</em> if the codec has no name or position for it. A named record
+ * may have unknown components only if it has all the declared ones. Otherwise one of them may have
+ * been renamed, and the codec is left to reject it.
+ */
+public final class Resolution {
+
+    private static final Frame RAW = Frame.of(Scalars.BYTES, false);
+
+    private boolean hasUnknown;
+
+    /** Whether an unknown component is not null, so that its loss would matter. */
+    private boolean hasUnknownValue;
+
+    /** Returns whether {@link #known} has left out a component. */
+    public boolean hasUnknown() {
+        return hasUnknown;
+    }
+
+    /** Returns a stored value without its unknown components, and with its numbers widened. */
+    public byte[] known(Codec<?> codec, byte[] stored) {
+        if (codec instanceof NamedRecordCodec<?> record) {
+            return knownByName(record, stored);
+        }
+        if (codec instanceof SealedCodec<?> sealed) {
+            ByteBuffer source = ByteBuffer.wrap(stored);
+            Codec<?> alternative = sealed.alternative(NamedRecordCodec.readText(source));
+            return headed(stored, source.position(), known(alternative, rest(source)));
+        }
+        List<Frame> frames = framesOf(codec);
+        boolean isRecord = codec instanceof RecordCodec<?>;
+        if (frames.isEmpty() && !isRecord) {
+            return widened(codec, stored);
+        }
+        List<byte @Nullable []> parts = isRecord ? byPosition(stored) : split(stored, 0);
+        while (isRecord && parts.size() > frames.size()) {
+            leaveOut(parts.removeLast());
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            parts.set(i, known(frames.get(i % frames.size()), parts.get(i)));
+        }
+        return isRecord ? join(parts, parts.size()) : join(parts);
+    }
+
+    private byte @Nullable [] known(Frame frame, byte @Nullable [] stored) {
+        return stored == null ? null : known(frame.codec(), stored);
+    }
+
+    private void leaveOut(byte @Nullable [] value) {
+        hasUnknown = true;
+        hasUnknownValue |= value != null;
+    }
+
+    private byte[] knownByName(NamedRecordCodec<?> record, byte[] stored) {
+        List<Named> all = byName(stored);
+        var known = new ArrayList<Named>();
+        int declared = 0;
+        for (Named part : all) {
+            Integer index = record.find(part.name);
+            if (index == null) {
+                leaveOut(part.value);
+            } else if (index != NamedRecordCodec.REMOVED) {
+                declared++;
+                String tag = record.tag(index);
+                boolean isRead = tag.equals(part.tag) || TypeTags.reads(tag, part.tag);
+                Frame frame = record.frames().get(index);
+                known.add(isRead ? new Named(part.name, tag, known(frame, part.value)) : part);
+            }
+        }
+        if (declared < record.frames().size()) {
+            all.stream().filter(part -> record.find(part.name) == null).forEach(known::add);
+        }
+        return joinByName(stored, known);
+    }
+
+    /** Returns the bytes of a long for those of an int, and of a double for those of a float. */
+    static byte[] widened(Codec<?> declared, byte[] stored) {
+        if (declared instanceof MappedCodec<?, ?> mapped) {
+            return widened(mapped.stored(), stored);
+        }
+        if (stored.length == Integer.BYTES && declared.equals(Scalars.LONG)) {
+            return Scalars.LONG.encode((long) Scalars.INT.decode(stored));
+        }
+        return stored.length == Float.BYTES && declared.equals(Scalars.DOUBLE)
+                ? Scalars.DOUBLE.encode((double) Scalars.FLOAT.decode(stored))
+                : stored;
+    }
+
+    /**
+     * Returns a new value with the unknown components of the stored one that it replaces.
+     *
+     * @throws IllegalStateException if it may have changed an element that has such components
+     */
+    public static byte[] keep(Codec<?> codec, byte[] stored, byte[] next) {
+        if (codec instanceof NamedRecordCodec<?> record) {
+            return keepByName(record, stored, next);
+        }
+        if (codec instanceof SealedCodec<?> sealed) {
+            ByteBuffer old = ByteBuffer.wrap(stored);
+            ByteBuffer source = ByteBuffer.wrap(next);
+            String name = NamedRecordCodec.readText(source);
+            return name.equals(NamedRecordCodec.readText(old))
+                    ? headed(
+                            next,
+                            source.position(),
+                            keep(sealed.alternative(name), rest(old), rest(source)))
+                    : next;
+        }
+        List<Frame> frames = framesOf(codec);
+        if (codec instanceof RecordCodec<?>) {
+            List<byte @Nullable []> parts = byPosition(next);
+            List<byte @Nullable []> old = byPosition(stored);
+            for (int i = 0; i < old.size(); i++) {
+                if (i < frames.size()) {
+                    parts.set(i, keep(frames.get(i), old.get(i), parts.get(i)));
+                } else {
+                    parts.add(old.get(i));
+                }
+            }
+            return join(parts, parts.size());
+        }
+        boolean isList =
+                !(codec instanceof CollectionCodec<?> other) || other.kind().equals(Schema.LIST);
+        return frames.isEmpty() ? next : keepInElements(frames, isList, stored, next);
+    }
+
+    private static byte @Nullable [] keep(
+            Frame frame, byte @Nullable [] stored, byte @Nullable [] next) {
+        return stored == null || next == null ? next : keep(frame.codec(), stored, next);
+    }
+
+    private static byte[] keepByName(NamedRecordCodec<?> record, byte[] stored, byte[] next) {
+        List<Named> parts = byName(next);
+        for (Named old : byName(stored)) {
+            Integer index = record.find(old.name);
+            if (index == null) {
+                parts.add(old);
+            } else if (index != NamedRecordCodec.REMOVED) {
+                String name = record.names().get(index);
+                Frame frame = record.frames().get(index);
+                parts.replaceAll(
+                        part ->
+                                part.name.equals(name)
+                                        ? new Named(
+                                                name, part.tag, keep(frame, old.value, part.value))
+                                        : part);
+            }
+        }
+        parts.sort(Comparator.comparing(Named::name));
+        return joinByName(next, parts);
+    }
+
+    /**
+     * An element has no identity but its content, and a map's entry has its key. A stored one that
+     * is not among the new ones was removed, unless one of those may be its changed version.
+     */
+    private static byte[] keepInElements(
+            List<Frame> frames, boolean isList, byte[] stored, byte[] next) {
+        int width = frames.size();
+        Frame first = frames.getFirst();
+        List<byte @Nullable []> old = split(stored, 0);
+        Map<@Nullable ByteBuffer, List<Integer>> unmatched = new HashMap<>();
+        var withUnknown = new BitSet();
+        var atRisk = new BitSet();
+        for (int at = 0; at + width <= old.size(); at += width) {
+            var resolution = new Resolution();
+            byte[] known = resolution.known(first, old.get(at));
+            ByteBuffer seen =
+                    known == null
+                            ? null
+                            : ByteBuffer.wrap(first.codec().encode(first.codec().decode(known)));
+            unmatched.computeIfAbsent(seen, absent -> new ArrayList<>()).add(at);
+            withUnknown.set(at, resolution.hasUnknown);
+            atRisk.set(at, resolution.hasUnknownValue);
+        }
+        List<byte @Nullable []> parts = split(next, 0);
+        var elements = new ArrayList<byte[]>();
+        boolean hasNew = false;
+        for (int at = 0; at < parts.size(); at += width) {
+            byte[] identity = parts.get(at);
+            List<Integer> same =
+                    unmatched.getOrDefault(
+                            identity == null ? null : ByteBuffer.wrap(identity), List.of());
+            if (same.isEmpty()) {
+                hasNew = true;
+                elements.add(join(parts.subList(at, at + width)));
+            }
+            // One element of a set stands for all that differ only in unknown components.
+            for (int left = isList ? Math.min(1, same.size()) : same.size(); left > 0; left--) {
+                int from = same.removeFirst();
+                List<byte @Nullable []> element = new ArrayList<>();
+                element.add(withUnknown.get(from) ? old.get(from) : identity);
+                if (width > 1) {
+                    element.add(keep(frames.getLast(), old.get(from + 1), parts.get(at + 1)));
+                }
+                atRisk.clear(from);
+                elements.add(join(element));
+            }
+        }
+        if (hasNew && !atRisk.isEmpty()) {
+            throw new IllegalStateException(
+                    "an element of a collection has components of a later release, which a change of it would lose; declare them, or remove the element in a write that adds none");
+        }
+        if (!isList) {
+            elements.sort(Arrays::compareUnsigned);
+        }
+        var target = new ByteArrayOutputStream();
+        elements.forEach(target::writeBytes);
+        return target.toByteArray();
+    }
+
+    /** Returns the frames of a positional record or a collection, and none for other codecs. */
+    private static List<Frame> framesOf(Codec<?> codec) {
+        return switch (codec) {
+            case RecordCodec<?> record -> record.frames();
+            case CollectionCodec<?> collection -> collection.frames();
+            case ListCodec list -> List.of(list.element());
+            default -> List.of();
+        };
+    }
+
+    /** A stored component of a named record. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Named(String name, String tag, byte @Nullable [] value) {}
+
+    private static List<Named> byName(byte[] bytes) {
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        var parts = new ArrayList<Named>();
+        for (int left = NamedRecordCodec.readHeader(source); left > 0; left--) {
+            String name = NamedRecordCodec.readText(source);
+            parts.add(
+                    new Named(name, NamedRecordCodec.readText(source), (byte[]) RAW.read(source)));
+        }
+        if (source.hasRemaining()) {
+            throw Malformed.bytes("nothing after the last component", bytes);
+        }
+        return parts;
+    }
+
+    private static byte[] joinByName(byte[] original, List<Named> parts) {
+        List<byte @Nullable []> frames = new ArrayList<>();
+        for (Named part : parts) {
+            frames.add(Scalars.STRING.encode(part.name));
+            frames.add(Scalars.STRING.encode(part.tag));
+            frames.add(part.value);
+        }
+        return join(frames, original[0], original[1], parts.size());
+    }
+
+    private static List<byte @Nullable []> byPosition(byte[] bytes) {
+        List<byte @Nullable []> parts = split(bytes, Math.min(1, bytes.length));
+        if (bytes.length == 0 || (bytes[0] & 0xff) != parts.size()) {
+            throw Malformed.bytes("a Codec.ofRecord value", bytes);
+        }
+        return parts;
+    }
+
+    private static List<byte @Nullable []> split(byte[] bytes, int from) {
+        ByteBuffer source = ByteBuffer.wrap(bytes).position(from);
+        List<byte @Nullable []> frames = new ArrayList<>();
+        while (source.hasRemaining()) {
+            frames.add((byte[]) RAW.read(source));
+        }
+        return frames;
+    }
+
+    private static byte[] join(List<byte @Nullable []> frames, int... header) {
+        var target = new ByteArrayOutputStream();
+        Arrays.stream(header).forEach(target::write);
+        frames.forEach(frame -> RAW.write(frame, target));
+        return target.toByteArray();
+    }
+
+    private static byte[] rest(ByteBuffer source) {
+        return Arrays.copyOfRange(source.array(), source.position(), source.limit());
+    }
+
+    /** Returns the first bytes of a value, followed by others. */
+    private static byte[] headed(byte[] value, int headBytes, byte[] rest) {
+        return ByteBuffer.allocate(headBytes + rest.length)
+                .put(value, 0, headBytes)
+                .put(rest)
+                .array();
+    }
+}
