@@ -175,7 +175,7 @@ final class BucketIndexes {
         }
     }
 
-    long nextId(boolean areKeys, Durability durability) {
+    long nextId(boolean areKeys, @Nullable Durability durability) {
         checkWritable();
         checkExists();
         return ids.next(this, areKeys, durability);

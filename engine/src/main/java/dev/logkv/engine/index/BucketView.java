@@ -229,15 +229,14 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public long nextId() {
-        // A commit that follows makes the id as durable as itself.
-        return nextId(transaction == null && batch == null ? durability : Durability.BUFFERED);
+        return nextId(durability);
     }
 
     private long nextId(Durability ofId) {
         if (snapshot != null) {
             throw snapshotWritten();
         }
-        return bucket.nextId(hasLongKeys(), ofId);
+        return bucket.nextId(hasLongKeys(), transaction == null ? ofId : null);
     }
 
     private boolean hasLongKeys() {

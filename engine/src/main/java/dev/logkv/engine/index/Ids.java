@@ -1,5 +1,6 @@
 package dev.logkv.engine.index;
 
+import org.jspecify.annotations.Nullable;
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
@@ -16,17 +17,25 @@ final class Ids {
 
     private static final long UNKNOWN = -1;
 
+    private static final int AHEAD_MAX = 1023;
+
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Guarded by the lock. */
+    // Guarded by the lock: the last id that was returned, and the last that was written.
     private long last = UNKNOWN;
+    private long reserved;
+
+    /** How many further ids the next transaction reserves. It grows, so a short run skips few. */
+    private int ahead;
 
     /**
      * Takes the next id.
      *
      * @param areKeys whether the bucket's keys are longs, which the ids then skip
+     * @param durability null in a transaction, whose commit makes the id durable. Those reserve
+     *     several ids at once, because a write in their bodies would wait for the fsyncs of others
      */
-    long next(BucketIndexes bucket, boolean areKeys, Durability durability) {
+    long next(BucketIndexes bucket, boolean areKeys, @Nullable Durability durability) {
         Bucket records = bucket.writable();
         byte[] row = Rows.idKey(records.name());
         lock.lock();
@@ -44,8 +53,13 @@ final class Ids {
                 }
             }
             last = Math.incrementExact(last);
-            byte[] value = Codec.ofLong().encode(last);
-            bucket.host().write(batch -> batch.put(bucket.types(), row, value), durability);
+            if (durability != null || last > reserved) {
+                long next = Math.max(reserved, durability == null ? last + ahead : last);
+                bucket.host().write(batch -> batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
+                        durability == null ? Durability.BUFFERED : durability);
+                reserved = next;
+                ahead = durability == null ? Math.min(2 * ahead + 1, AHEAD_MAX) : ahead;
+            }
             return last;
         } finally {
             lock.unlock();

@@ -1,5 +1,6 @@
 package dev.logkv.engine.index;
 
+import dev.logkv.engine.typed.Schema;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Index;
@@ -147,6 +148,11 @@ final class Opening<K, V> {
         String ofKeys = Evolution.ofKeys(codecs.keySchema, history.keys());
         String ofValues =
                 Evolution.ofValues(codecs.valueSchema, history.values(), history.has(codecs.row()));
+        for (CodecRow earlier : history.schemas()) { // the union has only the newest name of a position
+            if (ofValues == null) {
+                ofValues = Evolution.ofValues(codecs.valueSchema, Schema.parse(earlier.values()), true);
+            }
+        }
         if (ofKeys != null || ofValues != null) {
             throw new IllegalArgumentException(
                     "%s, or %s: bucket '%s' has %s, but was opened with %s"

@@ -29,8 +29,9 @@ public final class Evolution {
     /**
      * Returns why a codec would misread stored values, with the remedy, or null.
      *
-     * @param stored the {@linkplain Schema#union union} of all schemas that may be stored
-     * @param isRollback whether the declared schema is one of those
+     * @param stored a schema that may be stored, or the {@linkplain Schema#union union} of all
+     * @param isRollback whether the declared schema may take back a name or a position that a later
+     *     one has given up
      */
     public static @Nullable String ofValues(Schema declared, Schema stored, boolean isRollback) {
         return new Evolution(false, isRollback).problem("the value", declared, stored);
@@ -73,7 +74,7 @@ public final class Evolution {
         if (stored.kind().equals(Schema.NOW)) {
             String name = stored.parts().getFirst().kind();
             Schema heir = record.part(name);
-            return heir == null
+            return isRollback || heir == null
                             || heir.equals(own)
                             || (isRemoved && heir.kind().equals(Schema.REMOVED))
                     ? null

@@ -118,7 +118,13 @@ final class RecordShape<T extends Record> {
         try {
             return type.cast((Record) constructor.invokeExact(parts));
         } catch (RuntimeException e) {
-            throw Malformed.at(type.getTypeName() + " rejected the stored components", e);
+            String rejected = type.getTypeName() + " rejected the stored components";
+            for (int i = 0; i < parts.length; i++) {
+                if (parts[i] == null && components.get(i).type() instanceof Class<?> plain && plain.isPrimitive()) {
+                    throw new IllegalArgumentException(rejected + ": " + components.get(i).name() + " is null, but declared as " + plain, e);
+                }
+            }
+            throw Malformed.at(rejected, e);
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {
