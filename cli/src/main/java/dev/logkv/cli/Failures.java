@@ -10,6 +10,7 @@ import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.cli.option.Spelling;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.cli.record.BucketText;
 import dev.logkv.engine.tool.EngineTools;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -97,6 +98,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             case IllegalStateException missing when EngineTools.isMissingCompressor(missing) ->
                     said(missing.getMessage(), ExitCodes.UNUSABLE);
             case IllegalArgumentException argument -> said(argument.getMessage(), ExitCodes.USAGE);
+            case BucketText.Unusable codecs -> said(codecs.getMessage(), ExitCodes.UNUSABLE);
             case Interruption interruption ->
                     said(interruption.getMessage(), ExitCodes.INTERRUPTED);
             case OutputFailure output -> said(output.getMessage(), ExitCodes.UNUSABLE);

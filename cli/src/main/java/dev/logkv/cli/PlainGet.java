@@ -6,10 +6,12 @@ import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
-import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.data.GetCommand;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +75,10 @@ final class PlainGet {
                 return -1;
             }
             Bucket entries = session.db().bucket(bucket);
-            value = entries.get(KeyText.parse(key, false));
+            value =
+                    entries.get(
+                            new BucketText(session.db(), bucket, "--hex")
+                                    .key(Field.of(Source.TEXT, key), false));
             if (value == null && ReservedBuckets.mayBeMeant(session.db(), bucket)) {
                 return -1;
             }

@@ -20,10 +20,12 @@ import dev.logkv.cli.option.HexArgument;
 import dev.logkv.cli.option.OptionalDirectory;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
+import dev.logkv.cli.record.BucketText;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -108,9 +110,9 @@ public final class CompactCommand implements Callable<Integer> {
                         option + " applies only to " + (server == null ? SERVER : "a directory"));
             }
         }
-        Range range =
+        Function<BucketText, Range> range =
                 given.hasMatchedOption("--bucket") || bounds.areGiven()
-                        ? bounds.range(hex.isSet())
+                        ? bounds.range(hex::parse)
                         : null;
         if (range != null && (database != null || compression.given().isPresent())) {
             throw CommandFailure.usage(
@@ -120,17 +122,18 @@ public final class CompactCommand implements Callable<Integer> {
         return server == null ? compactDirectory(range) : compactServer(server, range);
     }
 
-    private int compactServer(String address, @Nullable Range range) throws IOException {
+    private int compactServer(String address, @Nullable Function<BucketText, Range> range)
+            throws IOException {
         List<byte[]> scope = List.of();
         if (database != null) {
             scope = ServerCompaction.database(database);
         } else if (range != null) {
-            scope = ServerCompaction.bucket(bucket.name(), range);
+            scope = ServerCompaction.bucket(bucket.name(), range.apply(BucketText.RAW));
         }
         return ServerCompaction.run(address, login, scope, context.streams(), quiet.isSet());
     }
 
-    private int compactDirectory(@Nullable Range range) {
+    private int compactDirectory(@Nullable Function<BucketText, Range> range) {
         List<Stats.CorruptFile> corrupt;
         try (Stores.Session session = store.openExisting(compression.applyTo(context.stores()))) {
             LogKV db = session.db();
@@ -152,11 +155,12 @@ public final class CompactCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private Consumer<ProgressListener> work(LogKV db, @Nullable Range range) {
+    private Consumer<ProgressListener> work(LogKV db, @Nullable Function<BucketText, Range> range) {
         if (range == null) {
             return db::compactAll;
         }
         Bucket selected = bucket.existing(db);
-        return listener -> db.compactRange(selected, range, listener);
+        Range keys = range.apply(bucket.text(db));
+        return listener -> db.compactRange(selected, keys, listener);
     }
 }

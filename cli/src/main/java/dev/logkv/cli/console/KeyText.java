@@ -1,5 +1,6 @@
 package dev.logkv.cli.console;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -47,6 +48,29 @@ public final class KeyText {
             return text;
         }
         return text == null ? escapeBytes(bytes) : escape(text);
+    }
+
+    /** Reverses the escapes of {@link #show}, or returns null if a backslash begins none. */
+    public static byte @Nullable [] unescape(byte[] shown) {
+        var bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < shown.length; i++) {
+            int escape = i + 1 < shown.length ? "\\tnrx".indexOf(shown[i + 1]) : -1;
+            if (shown[i] != '\\') {
+                bytes.write(shown[i]);
+            } else if (escape >= 0 && shown[++i] != 'x') {
+                bytes.write("\\\t\n\r".charAt(escape));
+            } else if (escape >= 0
+                    && i + 2 < shown.length
+                    && HexFormat.isHexDigit(shown[i + 1])
+                    && HexFormat.isHexDigit(shown[i + 2])) {
+                bytes.write(
+                        16 * HexFormat.fromHexDigit(shown[++i])
+                                + HexFormat.fromHexDigit(shown[++i]));
+            } else {
+                return null;
+            }
+        }
+        return bytes.toByteArray();
     }
 
     /**

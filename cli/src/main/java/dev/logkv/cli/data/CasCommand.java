@@ -8,8 +8,11 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.ExpiryArguments;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -63,22 +66,29 @@ public final class CasCommand implements Callable<Integer> {
     @Mixin private ExpiryArguments ttl;
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
 
     @Override
     public Integer call() {
-        byte[] keyBytes = hex.parse(key);
-        byte[] nextBytes = hex.parse(next);
-        byte[] expectedBytes = expected.value == null ? null : hex.parse(expected.value);
-        boolean isNew = expectedBytes == null;
-        try (Stores.Session session = isNew ? store.open() : store.openExisting()) {
+        Field keyField = json.key(key, hex);
+        Field nextField = json.value(next, hex);
+        Field wanted = expected.value == null ? null : json.value(expected.value, hex);
+        boolean isNew = wanted == null;
+        try (Stores.Session session =
+                isNew && !json.isSet(hex) ? store.open() : store.openExisting()) {
             LogKV db = session.db();
             if (!isNew && !bucket.exists(db)) {
                 context.streams().say(bucket.absence(db));
                 return ExitCodes.ABSENT;
             }
+            BucketText text = json.text(db, bucket);
             Bucket target = bucket.create(db);
-            if (target.compareAndSet(
-                    keyBytes, expectedBytes, nextBytes, ttl.expiry(), sync.durability())) {
+            byte[] keyBytes = text.key(keyField, isNew);
+            byte[] nextBytes = text.value(nextField, true);
+            byte[] present = isNew ? null : target.get(keyBytes);
+            if ((wanted == null || text.matches(present, wanted))
+                    && target.compareAndSet(
+                            keyBytes, present, nextBytes, ttl.expiry(), sync.durability())) {
                 return ExitCodes.OK;
             }
             return context.absent(

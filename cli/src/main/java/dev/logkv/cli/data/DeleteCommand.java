@@ -13,15 +13,19 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BoundArguments;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.KeyBounds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -80,12 +84,13 @@ public final class DeleteCommand implements Callable<Integer> {
     @Mixin private BucketArguments bucket;
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
     @Mixin private QuietArgument quiet;
 
     @Override
     public Integer call() {
         checkArguments();
-        return keys.isEmpty() ? deleteRange(range()) : deleteKeys();
+        return keys.isEmpty() ? deleteRange() : deleteKeys();
     }
 
     private void checkArguments() {
@@ -106,8 +111,7 @@ public final class DeleteCommand implements Callable<Integer> {
     /**
      * Returns the range to delete. Only {@code --all} may select every key; an empty bound may not.
      */
-    private Range range() {
-        Range range = bounds.range(hex.isSet());
+    private Range checked(Range range) {
         if (!all && KeyBounds.excludeNothing(range)) {
             throw CommandFailure.usage(
                     "this range is the whole bucket; to remove every key of it, use --all");
@@ -115,9 +119,12 @@ public final class DeleteCommand implements Callable<Integer> {
         return range;
     }
 
-    private int deleteRange(Range range) {
+    private int deleteRange() {
+        Function<BucketText, Range> selected =
+                bounds.range(bound -> json.key(bound, hex)).andThen(this::checked);
         try (Stores.Session session = store.openExisting()) {
             Bucket target = target(session.db());
+            Range range = selected.apply(json.text(session.db(), bucket));
             remove(
                     session.db(),
                     () -> EntryCount.of(target, range),
@@ -127,11 +134,13 @@ public final class DeleteCommand implements Callable<Integer> {
     }
 
     private int deleteKeys() {
-        var keyBytes = new TreeSet<byte[]>(Arrays::compareUnsigned);
-        keys.forEach(key -> keyBytes.add(hex.parse(key)));
+        List<Field> fields = keys.stream().map(key -> json.key(key, hex)).toList();
         try (Stores.Session session = store.openExisting()) {
             LogKV db = session.db();
             Bucket target = target(db);
+            BucketText text = json.text(db, bucket);
+            var keyBytes = new TreeSet<byte[]>(Arrays::compareUnsigned);
+            fields.forEach(field -> keyBytes.add(text.key(field, false)));
             remove(
                     db,
                     () -> countExisting(target, keyBytes),

@@ -13,6 +13,7 @@ import dev.logkv.cli.option.HexArgument;
 import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.cli.option.TypedJson;
+import dev.logkv.cli.record.BucketText.Field;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,9 +65,8 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean isJson = json.isSet(hex);
-        byte[] keyBytes = isJson ? null : hex.parse(key);
-        TypedJson records = null;
+        Field keyField = json.key(key, hex);
+        TypedJson records;
         Entry entry;
         try (Stores.Session session = store.openToRead()) {
             LogKV db = session.db();
@@ -74,11 +74,8 @@ public final class GetCommand implements Callable<Integer> {
                 context.streams().say(bucket.absence(db));
                 return ExitCodes.ABSENT;
             }
-            if (keyBytes == null) {
-                records = json.of(db, bucket);
-                keyBytes = records.parseKey(key, /* isPrefix= */ false);
-            }
-            entry = bucket.existing(db).entry(keyBytes);
+            records = json.isSet(hex) ? json.of(db, bucket) : null;
+            entry = bucket.existing(db).entry(bucket.text(db).key(keyField, false));
             if (entry == null) {
                 ReservedBuckets.explainMiss(db, bucket.name(), context.streams());
             }

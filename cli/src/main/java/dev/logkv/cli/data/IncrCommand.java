@@ -11,10 +11,15 @@ import dev.logkv.cli.option.ExpiryArguments;
 import dev.logkv.cli.option.HexArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
         description =
                 "The counter is stored as decimal text, such as 42. A missing key counts"
                         + " as 0. Any existing expiry time is removed, unless --ttl or --keep-ttl"
-                        + " is given.",
+                        + " is given. In a typed bucket, the counter has the type of its values.",
         footer = {
             "",
             "Examples:",
@@ -41,6 +46,11 @@ public final class IncrCommand implements Callable<Integer> {
 
     /** Canonical decimal form only: no plus sign and no leading zeros. */
     private static final Pattern DECIMAL = Pattern.compile("0|-?[1-9][0-9]{0,18}");
+
+    // The kinds of recorded codecs that store an integer in binary, and those that store text.
+    private static final Set<String> INTEGERS =
+            Set.of("byte", "short", "int", "long", "bigInteger");
+    private static final Set<String> TEXTS = Set.of("bytes", "string", "decimal");
 
     @ParentCommand private CommandContext context;
     @Mixin private StoreArguments store;
@@ -68,20 +78,15 @@ public final class IncrCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        byte[] keyBytes = hex.parse(key);
+        Field keyField = hex.parse(key);
         long sum;
         try (Stores.Session session = store.open()) {
             Bucket target = bucket.create(session.db());
-            sum =
-                    binary
-                            ? target.add(keyBytes, by, ttl.expiry(), sync.durability())
-                            : addText(target, keyBytes);
-        } catch (ArithmeticException e) {
-            throw CommandFailure.unusable(
-                    "the counter under '%s' would exceed the range of a 64-bit number"
-                            .formatted(key));
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.unusable(String.valueOf(e.getMessage()));
+            BucketText text =
+                    hex.isSet() && binary
+                            ? BucketText.RAW
+                            : new BucketText(session.db(), bucket.name(), "--hex --binary");
+            sum = add(target, text.key(keyField, true), text);
         }
         Output out = context.streams().out();
         out.line(Long.toString(sum));
@@ -89,22 +94,49 @@ public final class IncrCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private long addText(Bucket target, byte[] keyBytes) {
+    private long add(Bucket target, byte[] keyBytes, BucketText text) {
+        StoredCodecs codecs = text.codecs();
+        String kind = codecs == null ? "bytes" : codecs.values().kind();
+        try {
+            if (kind.equals("counter") || (binary && kind.equals("bytes"))) {
+                return target.add(keyBytes, by, ttl.expiry(), sync.durability());
+            }
+            if (codecs != null && INTEGERS.contains(kind)) {
+                return addText(
+                        target, keyBytes, text, value -> codecs.values().decode(value).toString());
+            }
+            if (!binary && TEXTS.contains(kind)) {
+                return addText(
+                        target,
+                        keyBytes,
+                        text,
+                        value -> new String(value, StandardCharsets.ISO_8859_1));
+            }
+            throw CommandFailure.unusable(
+                    "the values of bucket '%s' are not %scounters; for raw bytes, use --hex --binary"
+                            .formatted(bucket.name(), binary ? "binary " : ""));
+        } catch (ArithmeticException e) {
+            throw CommandFailure.unusable(
+                    "the counter under '%s' would exceed the range of a 64-bit number"
+                            .formatted(key));
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.unusable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private long addText(
+            Bucket target, byte[] keyBytes, BucketText text, Function<byte[], String> decoder) {
         while (true) {
             byte[] present = target.get(keyBytes);
-            long sum = Math.addExact(number(present), by);
-            byte[] next = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
+            long sum = Math.addExact(present == null ? 0 : number(decoder.apply(present)), by);
+            byte[] next = text.value(Field.of(Source.TEXT, Long.toString(sum)), true);
             if (target.compareAndSet(keyBytes, present, next, ttl.expiry(), sync.durability())) {
                 return sum;
             }
         }
     }
 
-    private long number(byte @Nullable [] value) {
-        if (value == null) {
-            return 0;
-        }
-        String text = new String(value, StandardCharsets.ISO_8859_1);
+    private long number(String text) {
         if (!DECIMAL.matcher(text).matches()) {
             throw CommandFailure.unusable(
                     "the value under '%s' is not an integer in decimal text; --binary is for"

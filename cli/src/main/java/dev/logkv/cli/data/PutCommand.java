@@ -9,8 +9,11 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.DurationConverter;
 import dev.logkv.cli.option.HexArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -31,6 +34,7 @@ import picocli.CommandLine.ParentCommand;
             "Examples:",
             "  logkv put data btc 4411.99",
             "  logkv put data visit/42 open --bucket web --ttl 30m",
+            "  logkv put data 7 '{\"item\":\"tea\"}' --bucket orders",
             "  logkv put data photo - < photo.jpg",
             "  logkv put data -- -key -value           write -- before a leading dash"
         })
@@ -63,22 +67,29 @@ public final class PutCommand implements Callable<Integer> {
 
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
+    @Mixin private JsonArgument json;
 
     @Override
     public Integer call() throws IOException {
-        byte[] keyBytes = hex.parse(key);
-        byte[] valueBytes = valueBytes();
-        try (Stores.Session session = store.open()) {
-            put(bucket.create(session.db()), keyBytes, valueBytes);
+        Field keyField = json.key(key, hex);
+        Field valueField = valueField();
+        try (Stores.Session session = json.isSet(hex) ? store.openExisting() : store.open()) {
+            BucketText text = json.text(session.db(), bucket);
+            put(
+                    bucket.create(session.db()),
+                    text.key(keyField, true),
+                    text.value(valueField, true));
         }
         return ExitCodes.OK;
     }
 
     /** Reads at most one byte more than the limit, which is enough for the store to reject it. */
-    private byte[] valueBytes() throws IOException {
+    private Field valueField() throws IOException {
         return value.equals(STANDARD_INPUT)
-                ? context.streams().in().readNBytes(LogKV.VALUE_BYTES_MAX + 1)
-                : hex.parse(value);
+                ? new Field(
+                        json.value("", hex).source(),
+                        context.streams().in().readNBytes(LogKV.VALUE_BYTES_MAX + 1))
+                : json.value(value, hex);
     }
 
     private void put(Bucket target, byte[] keyBytes, byte[] valueBytes) {

@@ -1,6 +1,7 @@
 package dev.logkv.cli.data;
 
 import dev.logkv.Cursor;
+import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
@@ -13,7 +14,9 @@ import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.RangeArguments;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.cli.option.TypedJson;
+import dev.logkv.cli.record.BucketText;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,42 +57,37 @@ public final class ScanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Output out = context.streams().out();
-        if (json.isSet(hex)) {
-            return scanRecords(out);
-        }
-        Range range = keys.range(hex.isSet());
-        try (Stores.Session session = store.openToRead();
-                Cursor cursor = bucket.existing(session.db()).scan(range)) {
+        boolean isJson = json.isSet(hex);
+        Function<BucketText, Range> range = keys.range(hex, json);
+        try (Stores.Session session = store.openToRead()) {
+            LogKV db = session.db();
+            TypedJson records = isJson ? json.of(db, bucket) : null;
+            BucketText text = bucket.text(db);
             boolean isEmpty = true;
-            while (cursor.next()) {
-                isEmpty = false;
-                context.streams().checkInterrupted();
-                String key = hex.show(cursor.key());
-                out.line(keysOnly ? key : key + '\t' + hex.show(cursor.value()));
+            try (Cursor cursor = bucket.existing(db).scan(range.apply(text))) {
+                while (cursor.next()) {
+                    isEmpty = false;
+                    context.streams().checkInterrupted();
+                    out.line(records == null ? line(cursor, text) : line(cursor, records));
+                }
+            } finally {
+                out.flush();
             }
-            out.flush();
             if (isEmpty) {
-                ReservedBuckets.explainMiss(session.db(), bucket.name(), context.streams());
+                ReservedBuckets.explainMiss(db, bucket.name(), context.streams());
             }
         }
         return ExitCodes.OK;
     }
 
-    private int scanRecords(Output out) {
-        try (Stores.Session session = store.openToRead()) {
-            TypedJson records = json.of(session.db(), bucket);
-            try (Cursor cursor = bucket.existing(session.db()).scan(keys.range(records))) {
-                while (cursor.next()) {
-                    context.streams().checkInterrupted();
-                    out.line(
-                            keysOnly
-                                    ? records.key(cursor.key())
-                                    : records.entry(cursor.key(), cursor.value(), cursor.expiry()));
-                }
-            } finally {
-                out.flush();
-            }
-        }
-        return ExitCodes.OK;
+    private String line(Cursor cursor, BucketText text) {
+        String key = hex.isSet() ? hex.show(cursor.key()) : text.show(cursor.key());
+        return keysOnly ? key : key + '\t' + hex.show(cursor.value());
+    }
+
+    private String line(Cursor cursor, TypedJson records) {
+        return keysOnly
+                ? records.key(cursor.key())
+                : records.entry(cursor.key(), cursor.value(), cursor.expiry());
     }
 }

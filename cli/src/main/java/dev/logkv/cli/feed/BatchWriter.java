@@ -8,9 +8,12 @@ import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BatchLine;
 import dev.logkv.cli.record.BatchReader;
+import dev.logkv.cli.record.BucketText;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ final class BatchWriter {
 
     /** Whether the store has Redis keys that a batch must not touch. A feed replicates them. */
     private boolean hasRedisKeys;
+
+    private final Map<String, BucketText> texts = new HashMap<>();
 
     private boolean hasRead;
     private long operations;
@@ -59,6 +64,13 @@ final class BatchWriter {
      *     ones were
      */
     void run(BatchReader lines, Runnable onLine) throws IOException, BadRecordException {
+        if (applied == null) {
+            lines.convertWith(
+                    name ->
+                            texts.computeIfAbsent(
+                                    name,
+                                    _ -> new BucketText(db, name, "keyHex, valueHex and so on")));
+        }
         for (BatchLine line = lines.next(); line != null; line = lines.next()) {
             onLine.run();
             hasRead = true;
@@ -72,6 +84,11 @@ final class BatchWriter {
                 case BatchLine.Operation(Change.DropBucket _), BatchLine.Clear _ -> {
                     checkAlone(alone != null || !changes.isEmpty() ? line : null, lines);
                     alone = line;
+                    texts.clear();
+                    if (line instanceof BatchLine.Clear) {
+                        // Any codecs now come from the file, which is then a feed of stored bytes.
+                        lines.convertWith(_ -> BucketText.RAW);
+                    }
                 }
                 case BatchLine.Operation(Change change) -> {
                     checkAlone(alone, lines);

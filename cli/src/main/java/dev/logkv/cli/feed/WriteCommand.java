@@ -33,6 +33,8 @@ import picocli.CommandLine.ParentCommand;
                     + " binary data, use \"keyHex\", \"valueHex\", \"prefixHex\", \"fromHex\""
                     + " and \"toHex\". A dropBucket must be alone in its batch, and so must"
                     + " {\"op\":\"clear\"}, which deletes all data.",
+            "In a typed bucket, keys, bounds and values are given by their types, as"
+                    + " 'logkv scan --json' prints them.",
             "A malformed line stops the command. Its batch is not stored; all earlier"
                     + " batches are."
         },

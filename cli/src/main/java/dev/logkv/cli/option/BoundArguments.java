@@ -1,8 +1,9 @@
 package dev.logkv.cli.option;
 
 import dev.logkv.Range;
-import dev.logkv.cli.console.KeyText;
-import dev.logkv.cli.record.KeyBounds;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -26,21 +27,11 @@ public final class BoundArguments {
         return prefix != null || from != null || to != null;
     }
 
-    /** Returns the range, parsing the bounds as text or as hexadecimal. */
-    public Range range(boolean isHex) {
-        return KeyBounds.range(bytes(prefix, isHex), bytes(from, isHex), bytes(to, isHex));
-    }
-
-    /** Returns the range, parsing the bounds as the keys of a typed bucket or their beginnings. */
-    public Range range(TypedJson json) {
-        return KeyBounds.range(bytes(prefix, json), bytes(from, json), bytes(to, json));
-    }
-
-    private static byte @Nullable [] bytes(@Nullable String bound, TypedJson json) {
-        return bound == null ? null : json.parseKey(bound, /* isPrefix= */ true);
-    }
-
-    private static byte @Nullable [] bytes(@Nullable String bound, boolean isHex) {
-        return bound == null ? null : KeyText.parse(bound, isHex);
+    /** Parses the bounds, and returns their range in any bucket. */
+    public Function<BucketText, Range> range(Function<String, Field> parser) {
+        Field start = prefix == null ? null : parser.apply(prefix);
+        Field lower = from == null ? null : parser.apply(from);
+        Field upper = to == null ? null : parser.apply(to);
+        return text -> text.range(start, lower, upper);
     }
 }

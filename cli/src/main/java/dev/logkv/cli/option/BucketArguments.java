@@ -4,6 +4,7 @@ import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ReservedBuckets;
+import dev.logkv.cli.record.BucketText;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -24,6 +25,11 @@ public final class BucketArguments {
     public Bucket create(LogKV db) {
         checkWritable(db);
         return db.bucket(name);
+    }
+
+    /** Returns the conversion of arguments for the bucket. */
+    public BucketText text(LogKV db) {
+        return new BucketText(db, name, "--hex");
     }
 
     /** Fails if the bucket holds a server's Redis keys. */

@@ -1,6 +1,8 @@
 package dev.logkv.cli.option;
 
 import dev.logkv.Range;
+import dev.logkv.cli.record.BucketText;
+import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -15,14 +17,9 @@ public final class RangeArguments {
     @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
     private long limit = Long.MAX_VALUE;
 
-    /** Returns the range, parsing the bounds as text or as hexadecimal. */
-    public Range range(boolean isHex) {
-        return directed(bounds.range(isHex));
-    }
-
-    /** Returns the range, parsing the bounds as the keys of a typed bucket. */
-    public Range range(TypedJson json) {
-        return directed(bounds.range(json));
+    /** Parses the bounds, and returns the range in any bucket. */
+    public Function<BucketText, Range> range(HexArgument hex, JsonArgument json) {
+        return bounds.range(bound -> json.key(bound, hex)).andThen(this::directed);
     }
 
     private Range directed(Range keys) {

@@ -7,21 +7,16 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 
-/** The JSON form of the keys and values of a typed bucket. Thread-safe. */
+/** Writes the JSON form of the keys and values of a typed bucket. Thread-safe. */
 public final class TypedJson {
 
     /** A decimal with more places is written with an exponent, so that its text stays short. */
@@ -33,53 +28,14 @@ public final class TypedJson {
         this.codecs = codecs;
     }
 
-    /**
-     * Parses a key: a JSON array or object with its components in order, or else the plain text of
-     * one component.
-     *
-     * @param isPrefix whether leading components suffice
-     */
-    public byte[] parseKey(String text, boolean isPrefix) {
-        try {
-            boolean isJson = codecs.isComposite() && (text.startsWith("[") || text.startsWith("{"));
-            return codecs.encodeKey(isJson ? scalars(text) : List.of(text), isPrefix);
-        } catch (JacksonException e) {
-            throw CommandFailure.usage("the key " + text + " is " + Json.problem(e));
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.usage(
-                    "%s does not fit the keys of this bucket, %s: %s"
-                            .formatted(text, codecs.keySchema(), e.getMessage()));
-        }
-    }
-
-    private List<String> scalars(String json) {
-        var texts = new ArrayList<String>();
-        Iterator<String> names = codecs.keyNames().iterator();
-        try (JsonParser parser = Json.parser(json)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.VALUE_NULL) {
-                    throw new IllegalArgumentException("a component must not be null");
-                }
-                if (token == JsonToken.PROPERTY_NAME
-                        && !(names.hasNext() && names.next().equals(parser.currentName()))) {
-                    throw new IllegalArgumentException("an object needs its components in order");
-                }
-                if (token.isScalarValue()) {
-                    texts.add(parser.getString());
-                }
-            }
-        }
-        return texts;
-    }
-
     /** Returns a key as JSON. */
     public String key(byte[] key) {
-        return text(key, () -> codecs.decodeKey(key));
+        return text(key, () -> codecs.keys().decode(key));
     }
 
     /** Returns the value of an entry as JSON. */
     public String value(byte[] key, byte[] value) {
-        return text(key, () -> codecs.decodeValue(value));
+        return text(key, () -> codecs.values().decode(value));
     }
 
     /** Returns an entry as a JSON object. */
@@ -88,8 +44,8 @@ public final class TypedJson {
                 key,
                 () -> {
                     var entry = new LinkedHashMap<String, Object>();
-                    entry.put("key", codecs.decodeKey(key));
-                    entry.put("value", codecs.decodeValue(value));
+                    entry.put("key", codecs.keys().decode(key));
+                    entry.put("value", codecs.values().decode(value));
                     if (expiry != null) {
                         entry.put("expiry", expiry);
                     }

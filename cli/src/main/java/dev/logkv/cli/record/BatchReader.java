@@ -1,19 +1,23 @@
 package dev.logkv.cli.record;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Change;
 import dev.logkv.FeedPosition;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
@@ -36,16 +40,26 @@ import tools.jackson.core.JsonToken;
  */
 public final class BatchReader implements Closeable {
 
-    private record Field(JsonToken type, String text) {}
+    private record Member(JsonToken type, String text) {}
 
     private final JsonLines lines;
 
+    /** Whether the next put has only the end of its value, which is then bytes. */
+    private boolean isAfterPart;
+
     /** The fields of the current line that have not been consumed yet. */
-    private final Map<String, Field> fields = new LinkedHashMap<>();
+    private final Map<String, Member> fields = new LinkedHashMap<>();
+
+    private Function<String, BucketText> buckets = _ -> BucketText.RAW;
 
     /** Creates a reader positioned before the first line. */
     public BatchReader(InputStream in) throws IOException {
         lines = new JsonLines(in);
+    }
+
+    /** Sets the conversion of each bucket's text. By default, text is taken as bytes. */
+    public void convertWith(Function<String, BucketText> buckets) {
+        this.buckets = buckets;
     }
 
     /** Returns the next line that is not empty, or null at the end of the file. */
@@ -54,12 +68,14 @@ public final class BatchReader implements Closeable {
             return lines.next() ? parse() : null;
         } catch (OutOfMemoryError e) {
             throw BadRecordException.outOfMemory(place());
+        } catch (IllegalArgumentException | BucketText.Unusable e) {
+            throw bad(String.valueOf(e.getMessage()));
         }
     }
 
     private BatchLine parse() throws BadRecordException {
         fields.clear();
-        lines.members((name, type, text) -> fields.put(name, new Field(type, text)));
+        lines.members((name, type, text) -> fields.put(name, new Member(type, text)));
         BatchLine line = fields.containsKey("commit") ? takeCommit() : takeOperation();
         if (!fields.isEmpty()) {
             throw bad("unexpected field " + quoted(fields.keySet().iterator().next()));
@@ -87,7 +103,7 @@ public final class BatchReader implements Closeable {
 
     /** Consumes a sequence number; returns 0 if it is absent, negative or not an integer. */
     private long takeNumber(String name) throws BadRecordException {
-        Field number = fields.remove(name);
+        Member number = fields.remove(name);
         if (number == null) {
             return 0;
         }
@@ -107,7 +123,8 @@ public final class BatchReader implements Closeable {
             throw bad("neither 'op' nor 'commit'");
         }
         if (operation.equals("part")) {
-            return new BatchLine.Part(needed("value", takeBytes("value")));
+            isAfterPart = true;
+            return new BatchLine.Part(needed("value", BucketText.RAW).bytes());
         }
         String bucket = takeBucket();
         return operation.equals("clear")
@@ -116,15 +133,19 @@ public final class BatchReader implements Closeable {
     }
 
     private Change takeChange(String operation, String bucket) throws BadRecordException {
+        BucketText text = buckets.apply(bucket);
+        BucketText ofValue = isAfterPart ? BucketText.RAW : text;
+        isAfterPart = false;
         return switch (operation) {
             case "put" ->
                     new Change.Put(
                             bucket,
-                            needed("key", takeKey("key")),
-                            needed("value", takeBytes("value")),
+                            checked(text.key(needed("key", text), true)),
+                            ofValue.value(needed("value", ofValue), true),
                             takeExpiry());
-            case "delete" -> new Change.Delete(bucket, needed("key", takeKey("key")));
-            case "deleteRange" -> new Change.DeleteRange(bucket, takeRange());
+            case "delete" ->
+                    new Change.Delete(bucket, checked(text.key(needed("key", text), false)));
+            case "deleteRange" -> new Change.DeleteRange(bucket, takeRange(text));
             case "dropBucket" -> {
                 if (bucket.isEmpty()) {
                     throw bad("the default bucket cannot be dropped; name another one");
@@ -157,10 +178,10 @@ public final class BatchReader implements Closeable {
     }
 
     /** Consumes the bounds. Only "all" may select every key; an empty bound may not. */
-    private Range takeRange() throws BadRecordException {
-        byte[] prefix = takeKey("prefix");
-        byte[] from = takeKey("from");
-        byte[] to = takeKey("to");
+    private Range takeRange(BucketText text) throws BadRecordException {
+        Field prefix = takeBound("prefix", text);
+        Field from = takeBound("from", text);
+        Field to = takeBound("to", text);
         boolean isBounded = prefix != null || from != null || to != null;
         boolean isAll = takeTrue("all");
         if (isAll == isBounded) {
@@ -169,7 +190,7 @@ public final class BatchReader implements Closeable {
                             ? "both bounds and 'all'"
                             : "no range: give 'prefix', 'from' or 'to', or \"all\":true");
         }
-        Range range = KeyBounds.range(prefix, from, to);
+        Range range = text.range(prefix, from, to);
         if (isBounded && KeyBounds.excludeNothing(range)) {
             throw bad(
                     "this range is the whole bucket; to remove every key of it, use \"all\":true");
@@ -179,7 +200,7 @@ public final class BatchReader implements Closeable {
 
     /** Consumes a flag, which must be true if present, and returns whether it was present. */
     private boolean takeTrue(String name) throws BadRecordException {
-        Field field = fields.remove(name);
+        Member field = fields.remove(name);
         if (field != null && field.type() != JsonToken.VALUE_TRUE) {
             throw bad("'" + name + "' is not true");
         }
@@ -188,31 +209,38 @@ public final class BatchReader implements Closeable {
 
     private @Nullable Instant takeExpiry() throws BadRecordException {
         String text = takeText("expires");
-        if (text == null) {
-            return null;
-        }
-        try {
-            Instant expiry = Instant.parse(text);
-            // A store keeps times as milliseconds since 1970, which cannot represent every instant.
-            return expiry.toEpochMilli() < 0 ? Instant.EPOCH : expiry;
-        } catch (DateTimeException | ArithmeticException e) {
-            throw bad("'expires' is not a time; use one like 2030-12-01T10:15:00Z");
-        }
+        return text == null ? null : lines.expiry("expires", text);
     }
 
-    private byte @Nullable [] takeKey(String name) throws BadRecordException {
-        byte[] key = takeBytes(name);
-        if (key != null) {
-            BadRecordException.checkKey(lines.place(), key);
+    private @Nullable Field takeBound(String name, BucketText bucket) throws BadRecordException {
+        Field bound = take(name, bucket);
+        if (bound != null) {
+            checked(bound.bytes());
         }
+        return bound;
+    }
+
+    private byte[] checked(byte[] key) throws BadRecordException {
+        BadRecordException.checkKey(lines.place(), key);
         return key;
     }
 
-    private byte @Nullable [] takeBytes(String name) throws BadRecordException {
+    /** Consumes a key, bound or value, which for a typed bucket may be any JSON but null. */
+    private @Nullable Field take(String name, BucketText bucket) throws BadRecordException {
+        Member member = fields.get(name);
+        boolean isJson =
+                member != null
+                        && member.type() != JsonToken.VALUE_STRING
+                        && member.type() != JsonToken.VALUE_NULL
+                        && bucket.codecs() != null;
         String found = null;
-        byte[] bytes = null;
+        Field field = null;
         for (String spelling : BytesName.spellings(name)) {
-            String text = takeText(spelling);
+            boolean isPlain = spelling.equals(name);
+            String text =
+                    isJson && isPlain
+                            ? requireNonNull(fields.remove(name)).text()
+                            : takeText(spelling);
             if (text == null) {
                 continue;
             }
@@ -220,20 +248,28 @@ public final class BatchReader implements Closeable {
                 throw bad("both '" + found + "' and '" + spelling + "'");
             }
             found = spelling;
-            bytes = spelling.equals(name) ? lines.bytes(text) : lines.hexBytes(spelling, text);
+            field =
+                    isPlain
+                            ? new Field(
+                                    member != null && member.type().isStructStart()
+                                            ? Source.JSON
+                                            : Source.TEXT,
+                                    lines.bytes(text))
+                            : new Field(Source.BYTES, lines.hexBytes(spelling, text));
         }
-        return bytes;
+        return field;
     }
 
-    private byte[] needed(String name, byte @Nullable [] bytes) throws BadRecordException {
-        if (bytes == null) {
+    private Field needed(String name, BucketText bucket) throws BadRecordException {
+        Field field = take(name, bucket);
+        if (field == null) {
             throw bad("neither '" + name + "' nor '" + name + BytesName.CAMEL_HEX + "'");
         }
-        return bytes;
+        return field;
     }
 
     private @Nullable String takeText(String name) throws BadRecordException {
-        Field field = fields.remove(name);
+        Member field = fields.remove(name);
         if (field == null) {
             return null;
         }

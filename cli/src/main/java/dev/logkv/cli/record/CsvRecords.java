@@ -1,5 +1,7 @@
 package dev.logkv.cli.record;
 
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +42,7 @@ public final class CsvRecords implements RecordReader {
     private final int[] keyColumns;
     private final TableJson json;
     private final List<String> warnings = new ArrayList<>();
+    private BucketText text = BucketText.RAW;
     private boolean hasUnnamedValues;
     private byte[] key = {};
     private byte[] value = {};
@@ -72,8 +75,8 @@ public final class CsvRecords implements RecordReader {
         }
         layout = found;
         quotes = new QuoteCheck(options, layout.separator());
-        var text = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
-        rows = new CsvRows(text, layout, options.quote(), quotes);
+        var input = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
+        rows = new CsvRows(input, layout, options.quote(), quotes);
         header = options.hasHeader() ? readHeader() : countColumns();
         headerPlace = options.hasHeader() && rows.line() > 1 ? rows.place() : "the first line";
         columns = header.requiredNames();
@@ -129,15 +132,24 @@ public final class CsvRecords implements RecordReader {
         } while (isNothing(row));
         quotes.check(row, rows.line(), header);
         checkWidth(row);
-        if (keyColumns.length > 0) {
-            key = key(row);
-            value = value(row);
-        } else {
-            List<String> fields = fields(row);
-            key = bytes(fields, 0);
-            value = bytes(fields, 1);
+        try {
+            if (keyColumns.length > 0) {
+                key = rule.convert(key(row), text);
+                value = text.value(new Field(Source.CELL, value(row)), true);
+            } else {
+                List<String> fields = fields(row);
+                key = text.key(field(fields, 0), true);
+                value = text.value(field(fields, 1), true);
+            }
+        } catch (IllegalArgumentException e) {
+            throw BadRecordException.at(place(), String.valueOf(e.getMessage()));
         }
         return true;
+    }
+
+    @Override
+    public void convertWith(BucketText text, boolean isJson) {
+        this.text = text;
     }
 
     /** A row that is wider than the header has a stray separator, even if it ends in blanks. */
@@ -207,13 +219,13 @@ public final class CsvRecords implements RecordReader {
         return fields;
     }
 
-    private byte[] bytes(List<String> fields, int column) throws BadRecordException {
+    private Field field(List<String> fields, int column) throws BadRecordException {
         String field = fields.get(column);
         if (columns.get(column).equalsIgnoreCase(TEXT_HEADER.get(column))) {
-            return field.getBytes(StandardCharsets.UTF_8);
+            return Field.of(Source.CELL, field);
         }
         try {
-            return HexFormat.of().parseHex(field);
+            return new Field(Source.BYTES, HexFormat.of().parseHex(field));
         } catch (IllegalArgumentException e) {
             throw BadRecordException.at(place(), "not hexadecimal: " + e.getMessage());
         }

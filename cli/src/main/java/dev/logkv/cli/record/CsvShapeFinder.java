@@ -6,9 +6,20 @@ import org.jspecify.annotations.Nullable;
 /** Determines the {@link CsvShape} of a set of records in one pass. Not thread-safe. */
 public final class CsvShapeFinder {
 
+    private final BucketText text;
     private boolean isText = true;
     private @Nullable TableFinder table = new TableFinder();
     private boolean hasColumns;
+
+    /** Creates a finder for the records of a bucket without codecs. */
+    public CsvShapeFinder() {
+        this(BucketText.RAW);
+    }
+
+    /** Creates a finder that avoids text which an import into the same bucket would misread. */
+    public CsvShapeFinder(BucketText text) {
+        this.text = text;
+    }
 
     /** Inspects a record, and returns false once further records cannot change the result. */
     public boolean observe(byte[] key, byte[] value) {
@@ -18,6 +29,7 @@ public final class CsvShapeFinder {
         }
         // A table row is always text, and so is the key built from it.
         isText = isText && (table != null || (KeyText.isUtf8(key) && KeyText.isUtf8(value)));
+        isText = isText && text.isImportable(key, value, BucketText.Source.CELL);
         return isText;
     }
 

@@ -2,10 +2,15 @@ package dev.logkv.cli.record;
 
 import dev.logkv.cli.console.Humanize;
 import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
@@ -48,6 +53,50 @@ public final class Json {
 
     public static JsonGenerator generator(OutputStream target) {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), target);
+    }
+
+    /**
+     * Parses an array, an object or a string into lists, maps, strings, numbers and booleans.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    static Object tree(String text) {
+        try (JsonParser json = parser(text)) {
+            Object tree = read(json, json.nextToken());
+            if (tree == null || json.nextToken() != null) {
+                throw new IllegalArgumentException("not one JSON value");
+            }
+            return tree;
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(problem(e), e);
+        }
+    }
+
+    private static @Nullable Object read(JsonParser json, JsonToken token) {
+        return switch (token) {
+            case START_ARRAY -> {
+                var list = new ArrayList<@Nullable Object>();
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    list.add(read(json, json.currentToken()));
+                }
+                yield list;
+            }
+            case START_OBJECT -> {
+                var map = new LinkedHashMap<String, @Nullable Object>();
+                for (String name = json.nextName(); name != null; name = json.nextName()) {
+                    map.put(name, read(json, json.nextToken()));
+                }
+                yield map;
+            }
+            case VALUE_NULL -> null;
+            case VALUE_STRING -> json.getString();
+            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+            // A BigDecimal keeps the scale, but has no negative zero.
+            default ->
+                    json.getString().equals("-0.0")
+                            ? (Object) (-0.0)
+                            : new BigDecimal(json.getString());
+        };
     }
 
     /** Returns a user-facing description of a JSON error, with its column. */

@@ -4,6 +4,8 @@ import dev.logkv.cli.console.KeyText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ class JsonLines implements Closeable {
          * Takes a member.
          *
          * @param type of its value
-         * @param text of its value, if that is neither an object nor an array
+         * @param text of its value; for an object or an array, its JSON
          */
         void take(String name, JsonToken type, String text) throws BadRecordException;
     }
@@ -95,8 +97,8 @@ class JsonLines implements Closeable {
             }
             for (String name = json.nextName(); name != null; name = json.nextName()) {
                 JsonToken type = json.nextToken();
-                members.take(name, type, json.getString());
-                json.skipChildren();
+                members.take(
+                        name, type, type.isStructStart() ? source(json, text) : json.getString());
             }
             if (json.nextToken() != null) {
                 throw bad("more than one JSON object");
@@ -104,6 +106,11 @@ class JsonLines implements Closeable {
         } catch (JacksonException e) {
             throw bad(Json.problem(e));
         }
+    }
+
+    private static String source(JsonParser json, String text) {
+        int start = (int) json.currentTokenLocation().getCharOffset();
+        return text.substring(start, (int) json.skipChildren().currentLocation().getCharOffset());
     }
 
     /** Whether the line starts with a UTF-16 byte order mark or looks like UTF-16 text. */
@@ -130,6 +137,17 @@ class JsonLines implements Closeable {
             return HexFormat.of().parseHex(digits);
         } catch (IllegalArgumentException e) {
             throw bad(name + " is not hexadecimal: " + e.getMessage());
+        }
+    }
+
+    /** Parses an expiry time of the current line. */
+    Instant expiry(String name, String text) throws BadRecordException {
+        try {
+            Instant expiry = Instant.parse(text);
+            // A store keeps times as milliseconds since 1970, which cannot represent every instant.
+            return expiry.toEpochMilli() < 0 ? Instant.EPOCH : expiry;
+        } catch (DateTimeException | ArithmeticException e) {
+            throw bad("'" + name + "' is not a time; use one like 2030-12-01T10:15:00Z");
         }
     }
 

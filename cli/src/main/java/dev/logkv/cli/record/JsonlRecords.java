@@ -1,14 +1,19 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
 /**
@@ -16,12 +21,14 @@ import tools.jackson.core.JsonToken;
  *
  * <p>With key members, the key is their joined values, and the value is the whole object. Without
  * them, each object is {@code {"key":"...","value":"..."}}, as text or, under the names of {@link
- * BytesName}, in hexadecimal. Other members are then dropped with a warning.
+ * BytesName}, in hexadecimal. For a typed bucket, they are any JSON, and there may be an {@code
+ * expiry}. Other members are dropped with a warning.
  */
 public final class JsonlRecords implements RecordReader {
 
     static final String KEY = "key";
     static final String VALUE = "value";
+    private static final String EXPIRY = "expiry";
 
     /** Bounds the memory for a file whose members are all named differently. */
     private static final int DROPPED_NAMES_MAX = 10;
@@ -37,6 +44,14 @@ public final class JsonlRecords implements RecordReader {
 
     private final JsonLines lines;
     private final KeyRule rule;
+    private BucketText text = BucketText.RAW;
+    private Source strings = Source.STRING;
+
+    /** The members of the current object that are not strings. */
+    private final Set<String> unquoted = new HashSet<>();
+
+    private boolean hasLostTypes;
+    private @Nullable Instant expiry;
     private byte[] key = {};
     private byte[] value = {};
 
@@ -63,28 +78,60 @@ public final class JsonlRecords implements RecordReader {
             return false;
         }
         Map<String, String> members = members();
-        if (rule.columns().isEmpty()) {
-            key = take(KEY_NAMES, members);
-            value = take(VALUE_NAMES, members);
-            noteDropped();
-        } else {
-            key = lines.bytes(joinedKey(members));
-            value = lines.line();
+        try {
+            if (rule.columns().isEmpty()) {
+                readPair(members);
+            } else {
+                key = rule.convert(lines.bytes(joinedKey(members)), text);
+                value = text.value(new Field(strings, lines.line()), true);
+            }
+        } catch (IllegalArgumentException e) {
+            throw lines.bad(String.valueOf(e.getMessage()));
         }
         return true;
     }
 
-    /** Returns the string, number and boolean members as text. */
+    @Override
+    public void convertWith(BucketText text, boolean isJson) {
+        this.text = text;
+        strings = isJson ? Source.TYPED : Source.STRING;
+    }
+
+    private void readPair(Map<String, String> members) throws BadRecordException {
+        boolean hasJson = unquoted.contains(KEY) || unquoted.contains(VALUE);
+        boolean hasExpiry = members.containsKey(EXPIRY) && text.codecs() != null;
+        boolean hasBytes = !members.containsKey(KEY) || !members.containsKey(VALUE);
+        Source source =
+                hasJson || hasExpiry ? Source.TYPED : hasBytes ? Source.BESIDE_BYTES : strings;
+        Field keyField = take(KEY_NAMES, members, source);
+        value = text.value(take(VALUE_NAMES, members, source), true);
+        key = text.key(keyField, true);
+        expiry = hasExpiry ? lines.expiry(EXPIRY, members.getOrDefault(EXPIRY, "")) : null;
+        if (hasExpiry) {
+            unused.remove(EXPIRY);
+        }
+        hasLostTypes |= hasJson && text != BucketText.RAW && text.codecs() == null;
+        noteDropped();
+    }
+
+    /** Returns the scalar members as text, and those that a typed bucket can take as JSON. */
     private Map<String, String> members() throws BadRecordException {
         var members = new LinkedHashMap<String, String>();
+        boolean isPair = rule.columns().isEmpty();
         unused.clear();
+        unquoted.clear();
         lines.members(
-                (name, type, text) -> {
-                    if (rule.columns().isEmpty()) {
+                (name, type, content) -> {
+                    if (isPair) {
                         unused.add(name);
                     }
-                    if (type.isScalarValue() && type != JsonToken.VALUE_NULL) {
-                        members.put(name, text);
+                    if (isPair && type != JsonToken.VALUE_STRING) {
+                        unquoted.add(name);
+                    }
+                    if (type.isScalarValue()
+                            ? type != JsonToken.VALUE_NULL
+                            : isPair && text.codecs() != null) {
+                        members.put(name, content);
                     }
                 });
         return members;
@@ -110,14 +157,20 @@ public final class JsonlRecords implements RecordReader {
         return rule.key(lines::place, parts);
     }
 
-    private byte[] take(List<String> spellings, Map<String, String> members)
+    private Field take(List<String> spellings, Map<String, String> members, Source source)
             throws BadRecordException {
         String name = spellings.getFirst();
         for (String spelling : spellings) {
-            String text = members.get(spelling);
-            if (text != null) {
+            String content = members.get(spelling);
+            if (content != null) {
                 unused.remove(spelling);
-                return spelling.equals(name) ? lines.bytes(text) : lines.hexBytes(spelling, text);
+                Source ofJson =
+                        content.startsWith("[") || content.startsWith("{")
+                                ? Source.JSON
+                                : Source.CELL;
+                return spelling.equals(name)
+                        ? new Field(unquoted.contains(name) ? ofJson : source, lines.bytes(content))
+                        : new Field(Source.BYTES, lines.hexBytes(spelling, content));
             }
         }
         if (unused.contains("op") || unused.contains("commit")) {
@@ -126,7 +179,9 @@ public final class JsonlRecords implements RecordReader {
         }
         throw lines.bad(
                 unused.contains(name)
-                        ? "'" + name + "' is null, an object or an array; such JSON needs --key"
+                        ? "'"
+                                + name
+                                + "' is null, an object or an array; such JSON needs --key, or a bucket that a program has opened with its codecs"
                         : "neither '"
                                 + name
                                 + "' nor '"
@@ -146,16 +201,26 @@ public final class JsonlRecords implements RecordReader {
 
     @Override
     public List<String> warnings() {
-        if (recordsWithDropped == 0) {
-            return List.of();
+        var warnings = new ArrayList<String>();
+        if (hasLostTypes) {
+            warnings.add(
+                    "numbers and booleans were stored as text, because the bucket has no recorded codecs; before importing the output of 'export --json', open the bucket with its program");
         }
-        return List.of(
-                "%s records have members besides key and value, which were not imported: %s%s;"
-                                .formatted(
-                                        Humanize.count(recordsWithDropped),
-                                        Excerpt.list(droppedNames),
-                                        droppedNames.size() < DROPPED_NAMES_MAX ? "" : ", ...")
-                        + " --key stores whole objects, and 'logkv write' sets buckets and expiry");
+        if (recordsWithDropped > 0) {
+            warnings.add(
+                    "%s records have members besides key and value, which were not imported: %s%s;"
+                                    .formatted(
+                                            Humanize.count(recordsWithDropped),
+                                            Excerpt.list(droppedNames),
+                                            droppedNames.size() < DROPPED_NAMES_MAX ? "" : ", ...")
+                            + " --key stores whole objects, and 'logkv write' sets buckets and expiry");
+        }
+        return warnings;
+    }
+
+    @Override
+    public @Nullable Instant expiry() {
+        return expiry;
     }
 
     @Override

@@ -1,5 +1,9 @@
 package dev.logkv.cli.record;
 
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.engine.tool.StoredCodecs;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +89,23 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
             key.append(i == 0 ? "" : separator).append(part);
         }
         return key.toString();
+    }
+
+    /** Converts a {@linkplain #key joined key}. Its columns are the parts of a composite key. */
+    byte[] convert(byte[] key, BucketText text) {
+        StoredCodecs codecs = text.codecs();
+        if (codecs == null || !codecs.keys().isCompositeKey() || columns.size() == 1) {
+            return text.key(new Field(Source.CELL, key), true);
+        }
+        var parts = new ArrayList<String>();
+        String rest = new String(key, StandardCharsets.UTF_8);
+        while (parts.size() < columns.size() - 1) {
+            int at = rest.lastIndexOf(separator);
+            parts.addFirst(rest.substring(at + separator.length()));
+            rest = rest.substring(0, at);
+        }
+        parts.addFirst(rest);
+        return codecs.keys().encode(parts, true);
     }
 
     private String part(Supplier<String> place, int index, String value) throws BadRecordException {

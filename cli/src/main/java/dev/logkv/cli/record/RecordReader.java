@@ -30,6 +30,13 @@ public interface RecordReader extends Closeable {
         }
     }
 
+    /**
+     * Sets the conversion of the file's text. A dump has only bytes, and ignores it.
+     *
+     * @param isJson whether the file is known to be the output of {@code export --json}
+     */
+    default void convertWith(BucketText text, boolean isJson) {}
+
     /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {
         return List.of();

@@ -6,8 +6,12 @@ import dev.logkv.LogKV;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.OutputFailure;
-import java.nio.charset.StandardCharsets;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.BucketText.Source;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,9 @@ final class PlainCommands {
     private final LogKV db;
     private final Output out;
 
+    /** Valid until a full command runs, which may drop a bucket or change its codecs. */
+    private final Map<String, BucketText> texts = new HashMap<>();
+
     PlainCommands(LogKV db, Output out) {
         this.db = db;
         this.out = out;
@@ -32,6 +39,14 @@ final class PlainCommands {
      * through picocli. That includes failures, which the full command then reports.
      */
     int run(List<String> words) {
+        int exitCode = runIfPlain(words);
+        if (exitCode == NOT_PLAIN) {
+            texts.clear();
+        }
+        return exitCode;
+    }
+
+    private int runIfPlain(List<String> words) {
         int last = words.size() - 1;
         boolean hasBucket = last > 2 && words.get(last - 1).equals("-b");
         int arguments = hasBucket ? last - 2 : last;
@@ -59,16 +74,21 @@ final class PlainCommands {
         if (bucket == null) {
             return NOT_PLAIN;
         }
+        BucketText text =
+                texts.computeIfAbsent(bucket.name(), each -> new BucketText(db, each, "--hex"));
         if (arguments == 2 && name.equals("put")) {
-            bucket.put(bytes(words.get(1)), bytes(words.get(2)), Durability.BUFFERED);
+            bucket.put(
+                    text.key(field(words, 1), true),
+                    text.value(field(words, 2), true),
+                    Durability.BUFFERED);
             return ExitCodes.OK;
         }
         if (arguments == 1 && name.equals("delete")) {
-            bucket.delete(bytes(words.get(1)), Durability.BUFFERED);
+            bucket.delete(text.key(field(words, 1), false), Durability.BUFFERED);
             return ExitCodes.OK;
         }
         if (arguments == 1 && name.equals("get")) {
-            return print(bucket.get(bytes(words.get(1))));
+            return print(bucket.get(text.key(field(words, 1), false)));
         }
         return NOT_PLAIN;
     }
@@ -82,7 +102,7 @@ final class PlainCommands {
         return ExitCodes.OK;
     }
 
-    private static byte[] bytes(String word) {
-        return word.getBytes(StandardCharsets.UTF_8);
+    private static Field field(List<String> words, int index) {
+        return Field.of(Source.TEXT, words.get(index));
     }
 }

@@ -21,6 +21,8 @@ import dev.logkv.cli.option.RangeArguments;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.cli.option.TypedJson;
 import dev.logkv.cli.record.BatchLineWriter;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.BucketText.Source;
 import dev.logkv.cli.record.CsvRecordWriter;
 import dev.logkv.cli.record.CsvShape;
 import dev.logkv.cli.record.CsvShapeFinder;
@@ -37,6 +39,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,8 +70,8 @@ import picocli.CommandLine.Spec;
                     + " JSON object. As csv they form a table without the keys, and their"
                     + " members must be strings, numbers, booleans or null. tsv is csv with"
                     + " tabs.",
-            "With --json, the records of a typed bucket are written as JSON lines for other"
-                    + " programs. An import cannot encode them again."
+            "With --json, the records of a typed bucket are written as JSON lines, with"
+                    + " their expiry times. An import needs a bucket with the same codecs."
         },
         footer = {
             "",
@@ -149,6 +152,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin private HexArgument hex;
     @Mixin private JsonArgument json;
 
+    private BucketText text = BucketText.RAW;
     private long expiring;
 
     @Override
@@ -160,16 +164,17 @@ public final class ExportCommand implements Callable<Integer> {
         if (output != null && format == null) {
             notices().misleadingName(output, fileFormat());
         }
-        Range range = json.isSet(hex) ? Range.all() : keys.range(hex.isSet());
+        Function<BucketText, Range> selected = keys.range(hex, json);
         try (Stores.Session session = store.openToRead();
                 Snapshot snapshot = session.db().snapshot()) {
+            text = bucket.text(session.db());
             if (all) {
                 AppliedChanges.checkComplete(session.db(), snapshot);
                 write(out -> writeStore(session.db(), snapshot, out));
             } else if (json.isSet(hex)) {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 TypedJson records = json.of(session.db(), bucket);
-                Range typed = keys.range(records);
+                Range typed = selected.apply(text);
                 write(
                         out ->
                                 writeRecords(
@@ -181,6 +186,7 @@ public final class ExportCommand implements Callable<Integer> {
             } else {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 Bucket source = bucket.existing(session.db());
+                Range range = selected.apply(text);
                 write(out -> writeBucket(snapshot, source, range, out));
                 if (!spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
                     notices().otherBuckets(session.db());
@@ -284,7 +290,12 @@ public final class ExportCommand implements Callable<Integer> {
     private RecordWriter writer(Snapshot snapshot, Bucket source, Range range, OutputStream out)
             throws IOException {
         if (fileFormat() == RecordFormat.JSONL) {
-            return valuesOnly ? new JsonValueWriter(out) : new JsonlRecordWriter(out, hex.isSet());
+            return valuesOnly
+                    ? new JsonValueWriter(out)
+                    : new JsonlRecordWriter(
+                            out,
+                            (key, value) ->
+                                    hex.isSet() || !text.isImportable(key, value, Source.STRING));
         }
         CsvShape shape =
                 valuesOnly ? columns(snapshot, source, range) : shape(snapshot, source, range);
@@ -329,7 +340,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (hex.isSet()) {
             return new CsvShape.Hex();
         }
-        var finder = new CsvShapeFinder();
+        var finder = new CsvShapeFinder(text);
         visit(
                 "inspect",
                 snapshot,

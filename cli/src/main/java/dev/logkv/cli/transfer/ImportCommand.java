@@ -11,10 +11,13 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.CompressionArgument;
+import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -56,6 +59,7 @@ import picocli.CommandLine.ParentCommand;
             "Separator, encoding, gzip and format are detected, and the summary"
                     + " reports anything unusual. If a file is ambiguous, the import names the"
                     + " option that decides.",
+            "In a typed bucket, text and JSON are encoded by the recorded codecs.",
             "A file that 'logkv export' wrote needs --key only if export said so."
         },
         footer = {
@@ -121,10 +125,16 @@ public final class ImportCommand implements Callable<Integer> {
                     "Print 'ack N' on standard output as soon as the first N records are stored.")
     private boolean acknowledge;
 
+    @Option(names = "--raw", description = "Store text as its bytes, even in a typed bucket.")
+    private boolean raw;
+
+    @Mixin private JsonArgument json;
     @Mixin private BucketArguments bucket;
     @Mixin private CompressionArgument compression;
     @Mixin private SyncArgument sync;
     @Mixin private QuietArgument quiet;
+
+    private BucketText text = BucketText.RAW;
 
     @Override
     public Integer call() throws IOException {
@@ -132,6 +142,9 @@ public final class ImportCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "--bulk stores everything at the end; omit "
                             + (acknowledge ? "--ack" : "--on-duplicate"));
+        }
+        if (raw && json.isSet()) {
+            throw CommandFailure.usage("--json cannot be used with --raw");
         }
         var inputs = new ArrayList<InputFile>();
         for (InputFile file : files) {
@@ -164,6 +177,14 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private int run(ImportedFile first, List<InputFile> others, LogKV db, long total) {
+        if (json.isSet()) {
+            json.of(db, bucket);
+        }
+        text =
+                raw
+                        ? BucketText.RAW
+                        : new BucketText(db, bucket.name(), "--raw, or key_hex and value_hex");
+        checkNumbering();
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
         var load = new BulkImport(buckets.current(), context.streams());
         var importer =
@@ -199,6 +220,17 @@ public final class ImportCommand implements Callable<Integer> {
             report.end(quiet.isSet());
         }
         return exitCode;
+    }
+
+    /** A number can be appended only to text or bytes. */
+    private void checkNumbering() {
+        boolean appends = onDuplicate == OnDuplicate.NUMBER || onDuplicate == OnDuplicate.ORDERED;
+        StoredCodecs codecs = appends ? text.codecs() : null;
+        if (codecs != null && !List.of("string", "bytes").contains(codecs.keys().toString())) {
+            throw CommandFailure.usage(
+                    "--on-duplicate cannot append a number to keys of the type %s; for raw bytes, use --raw"
+                            .formatted(codecs.keys()));
+        }
     }
 
     private Importer.Target batches(LogKV db, ImportBuckets buckets) {
@@ -244,6 +276,7 @@ public final class ImportCommand implements Callable<Integer> {
             long done,
             ImportReport report)
             throws IOException {
+        file.content().records().convertWith(text, json.isSet());
         try {
             importer.run(
                     file.content().records(),

@@ -144,7 +144,7 @@ class TypedJsonTest {
                 .contains("--hex");
         assertThat(Cli.run("export", store, "-b", "orders", "--json", "--format", "csv").err())
                 .contains("--format csv");
-        Cli.run("put", store, "x", "y", "-b", "counts");
+        Cli.run("put", store, "78", "79", "-b", "counts", "--hex");
         assertThat(Cli.run("scan", store, "-b", "counts", "--json").err()).contains("key 78");
     }
 

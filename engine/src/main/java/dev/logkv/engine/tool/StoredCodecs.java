@@ -1,17 +1,19 @@
 package dev.logkv.engine.tool;
 
+import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.engine.index.History;
 import dev.logkv.engine.index.TypedBuckets;
+import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaCodec;
-import java.util.List;
+import dev.logkv.engine.typed.SchemaEncoder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the entries of a typed bucket by its recorded codecs, without the program's classes. A
- * record becomes a map by component name, and what a custom codec wrote stays bytes. Malformed
- * input causes an {@link IllegalArgumentException}. Thread-safe.
+ * Decodes and encodes the entries of a typed bucket by its recorded codecs, without the program's
+ * classes. A record is a map by component name, and what a custom codec wrote stays bytes.
+ * Malformed input causes an {@link IllegalArgumentException}. Thread-safe.
  */
 public final class StoredCodecs {
 
@@ -29,7 +31,9 @@ public final class StoredCodecs {
      * @throws IllegalStateException if a migration of the bucket is unfinished
      */
     public static @Nullable StoredCodecs of(LogKV db, String bucket) {
-        History history = History.read(db.findBucket(TypedBuckets.TYPES), bucket);
+        // Most stores have no typed bucket, and loading the history's codecs slows a short command.
+        Bucket types = bucket.isEmpty() ? null : db.findBucket(TypedBuckets.TYPES);
+        History history = types == null ? null : History.read(types, bucket);
         if (history != null && history.isMigrating()) {
             throw new IllegalStateException(
                     "a migration of bucket '%s' is unfinished; let its program open the bucket to finish it"
@@ -38,35 +42,89 @@ public final class StoredCodecs {
         return history == null ? null : new StoredCodecs(history);
     }
 
-    public Object decodeKey(byte[] key) {
-        return SchemaCodec.decode(keys, key);
+    public Type keys() {
+        return new Type(keys, true);
     }
 
-    public Object decodeValue(byte[] value) {
-        return SchemaCodec.decode(values, value);
+    public Type values() {
+        return new Type(values, true);
     }
 
-    /**
-     * Encodes a key from the text of its scalars, in order.
-     *
-     * @param isPrefix whether the leading components of a composite key suffice
-     */
-    public byte[] encodeKey(List<String> texts, boolean isPrefix) {
-        return SchemaCodec.encodeKey(keys, texts, isPrefix);
-    }
+    /** The codec of a bucket's keys or of its values. */
+    public static final class Type {
 
-    /** Returns whether the keys have components. */
-    public boolean isComposite() {
-        return keys.isCompositeKey();
-    }
+        private final Schema schema;
+        private final boolean checksQuotes;
 
-    /** Returns the names of the keys' components and of theirs, in order. */
-    public List<String> keyNames() {
-        return keys.labels().toList();
-    }
+        private Type(Schema schema, boolean checksQuotes) {
+            this.schema = schema;
+            this.checksQuotes = checksQuotes;
+        }
 
-    /** Returns the description of the keys, for messages. */
-    public String keySchema() {
-        return keys.toString();
+        /** Returns this codec for input in which numbers and booleans may be strings. */
+        public Type lenient() {
+            return new Type(schema, false);
+        }
+
+        public Object decode(byte[] bytes) {
+            return SchemaCodec.decode(schema, bytes);
+        }
+
+        /** Returns whether {@link #decode} accepts these bytes. */
+        public boolean reads(byte[] bytes) {
+            try {
+                decode(bytes);
+                return true;
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+
+        /**
+         * Encodes a tree of lists, maps and scalars. A scalar may be given as its text.
+         *
+         * @param checksConstants whether to refuse a name that an enum lacks
+         * @throws IllegalStateException if too little was recorded to encode it
+         */
+        public byte[] encode(Object tree, boolean checksConstants) {
+            return new SchemaEncoder(checksConstants, checksQuotes).encode(schema, tree);
+        }
+
+        /** Encodes a bound: a key, or the leading components of a composite one. */
+        public byte[] encodeBound(Object tree) {
+            return new SchemaEncoder(false, false).encodeBound(schema, tree);
+        }
+
+        /** Refuses bounds that are in the wrong order for a key with a reversed part. */
+        public void checkRange(byte[] from, byte[] to) {
+            new KeyOrder<>(SchemaCodec.keyCodec(schema))
+                    .checkRange(
+                            new KeyOrder.Bound(from, false, null),
+                            new KeyOrder.Bound(to, false, null));
+        }
+
+        /** Returns the outermost kind, as docs/format/typed-buckets.md names it. */
+        public String kind() {
+            return schema.kind();
+        }
+
+        /** Returns the kind of a scalar, whatever its order, or else the empty string. */
+        public String scalarKind() {
+            Schema inner = schema;
+            while (inner.kind().equals("reversed") || inner.kind().equals("nullable")) {
+                inner = inner.parts().getFirst();
+            }
+            return inner.parts().isEmpty() ? inner.kind() : "";
+        }
+
+        public boolean isCompositeKey() {
+            return schema.isCompositeKey();
+        }
+
+        /** Returns a description for messages. */
+        @Override
+        public String toString() {
+            return schema.plain().toString();
+        }
     }
 }

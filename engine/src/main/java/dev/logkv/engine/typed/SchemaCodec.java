@@ -2,26 +2,22 @@ package dev.logkv.engine.typed;
 
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
-import dev.logkv.TupleCodec;
 import java.nio.ByteBuffer;
-import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes keys and values by their {@link Schema}, without the program's classes, and encodes keys
- * from text. A record becomes a map by component name, a collection a list, and what a custom codec
- * wrote stays bytes. Malformed input causes an {@link IllegalArgumentException}.
+ * Decodes keys and values by their {@link Schema}, without the program's classes. A record becomes
+ * a map by component name, a collection a list, and what a custom codec wrote stays bytes.
+ * Malformed input causes an {@link IllegalArgumentException}.
  */
 public final class SchemaCodec {
 
-    private static final Frame BYTES = Frame.of(Scalars.BYTES, false);
+    static final Frame BYTES = Frame.of(Scalars.BYTES, false);
 
     /** The schemas that enclose the one being decoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
@@ -33,56 +29,16 @@ public final class SchemaCodec {
         return new SchemaCodec().read(schema, bytes);
     }
 
-    /**
-     * Encodes a key from the text of its scalars, in order.
-     *
-     * @param isPrefix whether the leading components of a composite key suffice
-     */
-    public static byte[] encodeKey(Schema schema, List<String> texts, boolean isPrefix) {
-        Iterator<String> rest = texts.iterator();
-        byte[] key;
-        if (isPrefix && keyCodec(schema) instanceof TupleCodec<?> tuple) {
-            var parts = new ArrayList<Object>();
-            while (rest.hasNext() && parts.size() < schema.parts().size()) {
-                parts.add(parse(schema.parts().get(parts.size()), rest));
-            }
-            key = tuple.prefix(parts.toArray());
-        } else {
-            key = keyCodec(schema).encode(parse(schema, rest));
-        }
-        if (rest.hasNext()) {
-            throw new IllegalArgumentException("there are too many components");
-        }
-        return key;
-    }
-
-    private static Object parse(Schema schema, Iterator<String> texts) {
-        if (!texts.hasNext()) {
-            throw new IllegalArgumentException("the component " + schema + " is missing");
-        }
-        if (schema.kind().equals(Schema.REVERSED)) {
-            return parse(schema.parts().getFirst(), texts);
-        }
-        if (schema.kind().equals(Schema.KEY)) {
-            return schema.parts().stream().map(part -> parse(part, texts)).toList();
-        }
-        String text = texts.next();
-        Schemas.Scalar scalar = Schemas.scalar(schema.kind());
-        try {
-            return scalar == null ? HexFormat.of().parseHex(text) : scalar.parser().apply(text);
-        } catch (IllegalArgumentException | DateTimeException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a value for " + schema, e);
-        }
-    }
-
-    @SuppressWarnings("unchecked") // parse returns values of the codec's type
-    private static KeyCodec<Object> keyCodec(Schema schema) {
+    /** Returns the codec of keys with a schema. A composite key is a list. */
+    @SuppressWarnings("unchecked") // the encoder parses values of the codec's type
+    public static KeyCodec<Object> keyCodec(Schema schema) {
         List<KeyCodec<?>> parts =
                 schema.parts().stream().<KeyCodec<?>>map(SchemaCodec::keyCodec).toList();
         Schemas.Scalar scalar = Schemas.scalar(schema.kind());
         KeyCodec<?> codec =
                 switch (schema.kind()) {
                     case Schema.KEY -> KeyTuple.ofList(parts);
+                    case Schema.NULLABLE -> parts.getFirst().nullable();
                     case Schema.REVERSED -> new ReversedCodec<>(parts.getFirst());
                     default ->
                             scalar != null && scalar.codec() instanceof KeyCodec<?> key
@@ -120,18 +76,30 @@ public final class SchemaCodec {
 
     /** Replaces the lists of a decoded key with maps, where its components have names. */
     private static Object labeled(Schema schema, Object key) {
-        if (schema.kind().equals(Schema.REVERSED)) {
+        if (schema.kind().equals(Schema.REVERSED) || schema.kind().equals(Schema.NULLABLE)) {
             return labeled(schema.parts().getFirst(), key);
         }
         if (!(key instanceof List<?> parts)) {
-            return key;
+            return printable(key);
         }
-        var named = new LinkedHashMap<String, Object>();
+        var named = new LinkedHashMap<String, @Nullable Object>();
         for (int i = 0; i < parts.size(); i++) {
             Schema part = schema.parts().get(i);
-            named.put(part.label().isEmpty() ? "" + i : part.label(), labeled(part, parts.get(i)));
+            Object value = parts.get(i);
+            named.put(
+                    part.label().isEmpty() ? "" + i : part.label(),
+                    value == null ? null : labeled(part, value));
         }
-        return schema.parts().getFirst().label().isEmpty() ? List.copyOf(named.values()) : named;
+        return schema.parts().getFirst().label().isEmpty()
+                ? new ArrayList<>(named.values())
+                : named;
+    }
+
+    /** Replaces a scalar with its text, unless it is a number, a boolean or bytes. */
+    private static Object printable(Object scalar) {
+        return scalar instanceof Number || scalar instanceof Boolean || scalar instanceof byte[]
+                ? scalar
+                : Schemas.Scalar.text(scalar);
     }
 
     private Object read(Schema schema, byte[] bytes) {
@@ -143,7 +111,7 @@ public final class SchemaCodec {
         }
         Schemas.Scalar scalar = Schemas.scalar(schema.kind());
         if (scalar != null) {
-            return scalar.codec().decode(bytes);
+            return printable(scalar.codec().decode(Resolution.widened(scalar.codec(), bytes)));
         }
         ByteBuffer source = ByteBuffer.wrap(bytes);
         enclosing.addFirst(schema);
@@ -185,9 +153,17 @@ public final class SchemaCodec {
         var stored = new LinkedHashMap<String, @Nullable Object>();
         for (int left = NamedRecordCodec.readHeader(source); left > 0; left--) {
             Schema part = part(schema, NamedRecordCodec.readText(source));
-            NamedRecordCodec.readText(source); // the type tag
+            String tag = NamedRecordCodec.readText(source);
+            String declared = part.tag();
             if (part.kind().equals(Schema.REMOVED)) {
                 BYTES.read(source);
+            } else if (declared != null && !TypeTags.reads(declared, tag)) {
+                throw new IllegalArgumentException(
+                        "%s is stored as %s, but declared as %s"
+                                .formatted(
+                                        part.label(),
+                                        TypeTags.describe(tag),
+                                        TypeTags.describe(declared)));
             } else {
                 stored.put(part.label(), frame(part).read(source));
             }
