@@ -1,6 +1,7 @@
 package dev.logkv.engine.measure;
 
 import dev.logkv.Latencies.Latency;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sampling timer for operations that are too short to time every call. It samples each thread's
@@ -30,6 +31,8 @@ public final class Meter {
     private final long[] stripes;
     private final int offset;
     private final Histogram histogram = new Histogram();
+
+    private volatile @Nullable Runnable listener;
 
     /**
      * Creates a meter.
@@ -97,6 +100,18 @@ public final class Meter {
     /** Records a sample with the given duration and weight. */
     public void add(long nanos, int count) {
         histogram.add(nanos, count);
+        Runnable waiting = listener;
+        if (waiting != null) {
+            listener = null;
+            waiting.run();
+        }
+    }
+
+    /**
+     * Sets the listener for the next sample. It runs on the sampled thread, so it must be cheap.
+     */
+    public void onNextSample(Runnable next) {
+        listener = next;
     }
 
     /** Returns a copy of the current histogram. */

@@ -260,4 +260,9 @@ public final class View {
     boolean unpin() {
         return pins.decrementAndGet() == 0;
     }
+
+    /** Returns the number of sorted runs. */
+    public int runCount() {
+        return runs.length;
+    }
 }

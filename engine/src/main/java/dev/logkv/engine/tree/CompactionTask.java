@@ -80,6 +80,9 @@ public final class CompactionTask implements Task {
     /** The number of scans at the last step into the bottom level. */
     private long compactedScans;
 
+    /** The number of scans when the task last considered a long sleep. */
+    private long checkedScans;
+
     /** Not null once the store closes. */
     private @Nullable FlushAtClose flushAtClose;
 
@@ -411,6 +414,14 @@ public final class CompactionTask implements Task {
                 || !input.log().mayRoll()
                 || !active.wakeCompactionAfter(rate.sequence())) {
             return Pressure.TICK_MILLIS;
+        }
+        if (context.state().view().runCount() > 1) { // scans can make a compaction pay
+            long before = checkedScans;
+            checkedScans = scans();
+            if (checkedScans != before) {
+                return Pressure.TICK_MILLIS;
+            }
+            context.measures().scans().onNextSample(signal::send);
         }
         long shrink = input.log().untilShrinkMillis(rate.idleMillis());
         long next = shrink == 0 ? Scheduler.UNTIL_WOKEN : shrink; // 0 if it has just failed

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Snapshot;
+import dev.logkv.Stats;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.testkit.Change;
@@ -165,6 +166,30 @@ final class StoreCompactTest {
         assertThat(compactionRuns()).isEqualTo(runs);
         store.scheduler().advance(10 * DAY_MILLIS);
         assertThat(compactionRuns()).as("after it has expired").isBetween(runs + 1, runs + 5);
+    }
+
+    @Test
+    void idle_scansBegin_mergesTheRunsAndRestsAgain() {
+        putAll("key");
+        db.compact();
+        db.put(key("key", KEYS / 2), VALUE);
+        db.flush();
+        store.scheduler().advance(10 * MINUTE_MILLIS);
+        assertThat(runs()).isEqualTo(2);
+
+        for (int i = 0; i < 1000; i++) {
+            db.first();
+        }
+        store.scheduler().advance(MINUTE_MILLIS);
+
+        assertThat(runs()).isEqualTo(1);
+        long turns = compactionRuns();
+        store.scheduler().advance(DAY_MILLIS);
+        assertThat(compactionRuns()).isEqualTo(turns);
+    }
+
+    private int runs() {
+        return db.stats().tree().levels().stream().mapToInt(Stats.LevelStats::runs).sum();
     }
 
     private long compactionRuns() {
