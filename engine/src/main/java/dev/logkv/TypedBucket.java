@@ -103,7 +103,8 @@ public interface TypedBucket<K, V> {
     /**
      * Returns an id that this bucket has not returned before, even if its record was deleted since.
      * Ids ascend from 1, and skip the keys of a bucket whose keys are longs. Taking one is not part
-     * of a transaction, so it causes no conflict, and a rollback or a retry leaves a gap. So does a restart after transactions have taken ids.
+     * of a transaction, so it causes no conflict, and a rollback or a retry leaves a gap. So does a
+     * restart after transactions have taken ids.
      */
     default long nextId() {
         throw new UnsupportedOperationException("nextId");

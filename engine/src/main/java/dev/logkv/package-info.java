@@ -26,7 +26,8 @@
  *   <li>{@link dev.logkv.Codec} and {@link dev.logkv.KeyCodec} convert typed values and keys to
  *       bytes.
  *   <li>{@link dev.logkv.TypedBucket} stores typed records, and a {@link dev.logkv.Query} finds
- *       them by their keys or by a secondary {@link dev.logkv.Index}.
+ *       them by their keys or by a secondary {@link dev.logkv.Index}. A {@link dev.logkv.Migration}
+ *       converts them.
  *   <li>{@link dev.logkv.ChangeFeed} streams durable writes to a consumer.
  *   <li>{@link dev.logkv.Backup} provides incremental backups and point-in-time recovery.
  *   <li>{@link dev.logkv.Stats}, {@link dev.logkv.Latencies} and {@link dev.logkv.Event} support

@@ -1,13 +1,5 @@
 package dev.logkv;
 
-import java.util.EnumSet;
-import java.net.URI;
-import java.util.Locale;
-import java.util.Currency;
-import java.time.ZoneOffset;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
-import java.time.YearMonth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -17,6 +9,7 @@ import dev.logkv.engine.typed.Schemas;
 import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -24,10 +17,17 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Currency;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -130,9 +130,30 @@ class EverydayCodecTest {
 
     @Test
     void smallAndStandardTypes_haveTheDocumentedBytesAndTags() {
-        record More(byte a, char b, YearMonth c, ZonedDateTime d, ZoneId e, Currency f, Locale g, URI h, EnumSet<DayOfWeek> i, String... j) {}
-        var more = new More((byte) -1, 'a', YearMonth.of(0, 2), ZonedDateTime.parse("1970-01-01T00:00:01Z[UTC]"), ZoneOffset.UTC,
-                Currency.getInstance("EUR"), Locale.GERMANY, URI.create("a:b"), EnumSet.of(DayOfWeek.MONDAY), "x", "y");
+        record More(
+                byte a,
+                char b,
+                YearMonth c,
+                ZonedDateTime d,
+                ZoneId e,
+                Currency f,
+                Locale g,
+                URI h,
+                EnumSet<DayOfWeek> i,
+                String... j) {}
+        var more =
+                new More(
+                        (byte) -1,
+                        'a',
+                        YearMonth.of(0, 2),
+                        ZonedDateTime.parse("1970-01-01T00:00:01Z[UTC]"),
+                        ZoneOffset.UTC,
+                        Currency.getInstance("EUR"),
+                        Locale.GERMANY,
+                        URI.create("a:b"),
+                        EnumSet.of(DayOfWeek.MONDAY),
+                        "x",
+                        "y");
 
         assertForm(KeyCodec.ofByte(), more.a, "7f");
         assertForm(KeyCodec.ofChar(), more.b, "0061");
@@ -143,14 +164,19 @@ class EverydayCodecTest {
         assertForm(KeyCodec.ofLocale(), more.g, "64652d4445");
         assertForm(KeyCodec.ofUri(), more.h, "613a62");
         assertForm(Codec.ofEnumSet(DayOfWeek.class), more.i, "07 4d4f4e444159");
-        assertForm(KeyCodec.ofTuple(KeyCodec.ofString().nullable(), KeyCodec.ofString().nullable()), Arrays.asList(null, "a"), "00 026100");
+        assertForm(
+                KeyCodec.ofTuple(KeyCodec.ofString().nullable(), KeyCodec.ofString().nullable()),
+                Arrays.asList(null, "a"),
+                "00 026100");
         Codec<More> named = Codec.ofNamedRecord(LOOKUP, More.class);
         assertThat(Schemas.of(named))
-                .hasToString("named(a:byte{required}{tag=b},b:char{required}{tag=C},c:yearMonth{tag=y},d:zonedDateTime{tag=z},e:zone{tag=i},f:currency{tag=c},g:locale{tag=L},h:uri{tag=u},i:set{tag={E}(string{enum=FRIDAY/MONDAY/SATURDAY/SUNDAY/THURSDAY/TUESDAY/WEDNESDAY}{required}),j:list{tag=[S}(string))");
+                .hasToString(
+                        "named(a:byte{required}{tag=b},b:char{required}{tag=C},c:yearMonth{tag=y},d:zonedDateTime{tag=z},e:zone{tag=i},f:currency{tag=c},g:locale{tag=L},h:uri{tag=u},i:set{tag={E}(string{enum=FRIDAY/MONDAY/SATURDAY/SUNDAY/THURSDAY/TUESDAY/WEDNESDAY}{required}),j:list{tag=[S}(string))");
         for (Codec<More> codec : List.of(named, Codec.ofRecord(LOOKUP, More.class))) {
             assertThat(codec.decode(codec.encode(more))).usingRecursiveComparison().isEqualTo(more);
         }
-        assertThatIllegalArgumentException().isThrownBy(() -> KeyCodec.ofLocale().encode(Locale.of("en_US")));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KeyCodec.ofLocale().encode(Locale.of("en_US")));
     }
 
     @Test
@@ -167,11 +193,21 @@ class EverydayCodecTest {
     void keys_sortLikeTheirValues() {
         assertAscending(KeyCodec.ofByte(), List.of(Byte.MIN_VALUE, (byte) 0, Byte.MAX_VALUE));
         assertAscending(KeyCodec.ofChar(), List.of('\0', 'a', Character.MAX_VALUE));
-        assertAscending(KeyCodec.ofYearMonth(), List.of(YearMonth.of(Year.MIN_VALUE, 1), YearMonth.of(2026, 12), YearMonth.of(Year.MAX_VALUE, 12)));
+        assertAscending(
+                KeyCodec.ofYearMonth(),
+                List.of(
+                        YearMonth.of(Year.MIN_VALUE, 1),
+                        YearMonth.of(2026, 12),
+                        YearMonth.of(Year.MAX_VALUE, 12)));
         assertAscending(KeyCodec.ofLocale(), List.of(Locale.GERMANY, Locale.US, Locale.ROOT));
         assertAscending(
                 KeyCodec.ofZonedDateTime(),
-                Stream.of("2026-10-25T02:30+02:00[Europe/Oslo]", "2026-10-25T01:00Z", "2026-10-25T02:30+01:00[Europe/Oslo]").map(ZonedDateTime::parse).toList());
+                Stream.of(
+                                "2026-10-25T02:30+02:00[Europe/Oslo]",
+                                "2026-10-25T01:00Z",
+                                "2026-10-25T02:30+01:00[Europe/Oslo]")
+                        .map(ZonedDateTime::parse)
+                        .toList());
         assertAscending(
                 KeyCodec.ofShort(),
                 List.of(Short.MIN_VALUE, (short) -1, (short) 0, Short.MAX_VALUE));

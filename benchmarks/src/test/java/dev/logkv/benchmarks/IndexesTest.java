@@ -30,7 +30,7 @@ class IndexesTest {
                 Benchmarks.execute(Benchmarks.commandLine().setOut(new PrintWriter(out)), args);
 
         assertThat(exitCode).isZero();
-        assertThat(out.toString()).contains("| query-by-index | manual |");
+        assertThat(out.toString()).contains("| query-by-index-warm | manual |");
         assertThat(report.resolve("summary.md")).hasContent(out.toString());
         assertThat(directory).isEmptyDirectory();
     }

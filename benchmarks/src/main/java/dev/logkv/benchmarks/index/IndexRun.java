@@ -23,6 +23,10 @@ public final class IndexRun {
 
     private static final int RECORDS_PER_PRICE = 10;
     private static final int RECORDS_PER_BATCH = 1000;
+
+    /** A cold measurement has this many times fewer steps than a warm one. */
+    private static final int COLD_SHARE = 50;
+
     private static final List<String> SYMBOLS = List.of("btc-usdt", "eth-usdt", "xrp-eth");
 
     /** Odd, so that the multiples of different numbers differ. */
@@ -91,10 +95,9 @@ public final class IndexRun {
                     Trade trade = table.byReference(reference(random.nextInt(records)));
                     return trade == null ? -1 : trade.amount();
                 });
-        measure(
+        measureColdAndWarm(
                 "query-by-index",
                 records / 2,
-                1,
                 _ -> {
                     long sum = 0;
                     for (Trade trade : table.byPrice(price())) {
@@ -102,6 +105,22 @@ public final class IndexRun {
                     }
                     return sum;
                 });
+        measureColdAndWarm("count-10", records / 2, _ -> count(table, 1));
+        measureColdAndWarm("count-10000", records / 200, _ -> count(table, 1000));
+    }
+
+    private long count(Table table, int prices) throws SQLException {
+        long from = price();
+        return table.count(from, from + prices);
+    }
+
+    /** Measures the first steps of a read, and after a warm-up all of them. */
+    private static void measureColdAndWarm(String name, int steps, Step step) throws SQLException {
+        measure(name + "-cold", Math.max(1, steps / COLD_SHARE), 1, step);
+        for (int i = 0; i < steps; i++) {
+            step.run(i);
+        }
+        measure(name + "-warm", steps, 1, step);
     }
 
     private void batched(Table table) throws SQLException {

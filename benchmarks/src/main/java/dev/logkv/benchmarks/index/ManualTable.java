@@ -106,6 +106,17 @@ final class ManualTable implements Table {
     }
 
     @Override
+    public long count(long from, long to) {
+        long count = 0;
+        try (Cursor cursor = prices.scan(Range.of(LONGS.encode(from), LONGS.encode(to)))) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    @Override
     public void close() {
         db.close();
     }

@@ -35,6 +35,7 @@ final class SqliteTable implements Table {
     private final PreparedStatement update;
     private final PreparedStatement byReference;
     private final PreparedStatement byPrice;
+    private final PreparedStatement count;
 
     SqliteTable(Path directory) throws SQLException {
         // Without generated keys, the driver runs no second query after each insert.
@@ -54,6 +55,7 @@ final class SqliteTable implements Table {
                         "UPDATE trades SET price = ?, amount = ? WHERE number = ?");
         byReference = prepare("SELECT %s FROM trades WHERE reference = ?");
         byPrice = prepare("SELECT %s FROM trades WHERE price = ?");
+        count = prepare("SELECT count(*) FROM trades WHERE price >= ? AND price < ?");
     }
 
     private PreparedStatement prepare(String sql) throws SQLException {
@@ -96,6 +98,16 @@ final class SqliteTable implements Table {
     public List<Trade> byPrice(long price) throws SQLException {
         byPrice.setLong(1, price);
         return read(byPrice);
+    }
+
+    @Override
+    public long count(long from, long to) throws SQLException {
+        count.setLong(1, from);
+        count.setLong(2, to);
+        try (ResultSet rows = count.executeQuery()) {
+            rows.next();
+            return rows.getLong(1);
+        }
     }
 
     private static List<Trade> read(PreparedStatement query) throws SQLException {

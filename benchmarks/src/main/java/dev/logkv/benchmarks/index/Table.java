@@ -15,7 +15,7 @@ interface Table extends AutoCloseable {
     /** A trade. Its price is in cents. */
     record Trade(String reference, String symbol, long price, long amount, long time) {}
 
-    Codec<Trade> TRADES = Codec.ofRecord(MethodHandles.lookup(), Trade.class);
+    Codec<Trade> TRADES = Codec.ofNamedRecord(MethodHandles.lookup(), Trade.class);
 
     /** Inserts trades with consecutive numbers, in one commit. */
     void insert(long first, List<Trade> trades) throws SQLException;
@@ -26,6 +26,9 @@ interface Table extends AutoCloseable {
     @Nullable Trade byReference(String reference) throws SQLException;
 
     List<Trade> byPrice(long price) throws SQLException;
+
+    /** Counts the trades with a price from the first to before the second. */
+    long count(long from, long to) throws SQLException;
 
     @Override
     void close() throws SQLException;

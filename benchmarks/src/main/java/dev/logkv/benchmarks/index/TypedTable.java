@@ -55,6 +55,11 @@ final class TypedTable implements Table {
     }
 
     @Override
+    public long count(long from, long to) {
+        return trades.query(BY_PRICE).from(from).to(to).count();
+    }
+
+    @Override
     public void close() {
         db.close();
     }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.index;
 
-import org.jspecify.annotations.Nullable;
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
@@ -8,6 +7,7 @@ import dev.logkv.Durability;
 import dev.logkv.KeyCodec;
 import dev.logkv.Range;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The generated ids of a bucket. Each is written to the log before it is returned, so no record
@@ -55,8 +55,11 @@ final class Ids {
             last = Math.incrementExact(last);
             if (durability != null || last > reserved) {
                 long next = Math.max(reserved, durability == null ? last + ahead : last);
-                bucket.host().write(batch -> batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
-                        durability == null ? Durability.BUFFERED : durability);
+                bucket.host()
+                        .write(
+                                batch ->
+                                        batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
+                                durability == null ? Durability.BUFFERED : durability);
                 reserved = next;
                 ahead = durability == null ? Math.min(2 * ahead + 1, AHEAD_MAX) : ahead;
             }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.index;
 
-import dev.logkv.engine.typed.Schema;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Index;
@@ -11,6 +10,7 @@ import dev.logkv.Range;
 import dev.logkv.engine.index.Rows.CodecRow;
 import dev.logkv.engine.typed.Evolution;
 import dev.logkv.engine.typed.Resolution;
+import dev.logkv.engine.typed.Schema;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -148,9 +148,12 @@ final class Opening<K, V> {
         String ofKeys = Evolution.ofKeys(codecs.keySchema, history.keys());
         String ofValues =
                 Evolution.ofValues(codecs.valueSchema, history.values(), history.has(codecs.row()));
-        for (CodecRow earlier : history.schemas()) { // the union has only the newest name of a position
+        for (CodecRow earlier :
+                history.schemas()) { // the union has only the newest name of a position
             if (ofValues == null) {
-                ofValues = Evolution.ofValues(codecs.valueSchema, Schema.parse(earlier.values()), true);
+                ofValues =
+                        Evolution.ofValues(
+                                codecs.valueSchema, Schema.parse(earlier.values()), true);
             }
         }
         if (ofKeys != null || ofValues != null) {

@@ -74,7 +74,8 @@ public final class Evolution {
         if (stored.kind().equals(Schema.NOW)) {
             String name = stored.parts().getFirst().kind();
             Schema heir = record.part(name);
-            return isRollback || heir == null
+            return isRollback
+                            || heir == null
                             || heir.equals(own)
                             || (isRemoved && heir.kind().equals(Schema.REMOVED))
                     ? null

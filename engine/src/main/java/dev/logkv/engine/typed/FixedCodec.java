@@ -41,6 +41,11 @@ final class FixedCodec<T> implements KeyCodec<T> {
         return read.apply(ByteBuffer.wrap(bytes));
     }
 
+    /** Decodes the next bytes of a buffer, without copying them. */
+    T read(ByteBuffer source) {
+        return read.apply(source);
+    }
+
     @Override
     public int fixedBytes() {
         return length;

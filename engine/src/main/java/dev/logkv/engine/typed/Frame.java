@@ -48,9 +48,14 @@ record Frame(Codec<Object> codec, boolean isOptional, boolean isPrimitive) {
         if (length < 0) {
             return isOptional ? Optional.empty() : null;
         }
-        byte[] bytes = new byte[length];
-        source.get(bytes);
-        Object value = codec.decode(bytes);
+        Object value;
+        if (codec instanceof FixedCodec<Object> fixed && fixed.fixedBytes() == length) {
+            value = fixed.read(source);
+        } else {
+            byte[] bytes = new byte[length];
+            source.get(bytes);
+            value = codec.decode(bytes);
+        }
         return isOptional ? Optional.of(value) : value;
     }
 

@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     static final int MARKER = 0xff;
 
     /** On disk: never renumber. */
-    private static final int VERSION = 1;
+    static final int VERSION = 1;
 
     /** Marker, version and number of components. */
     static final int HEADER_BYTES = 3;
@@ -48,7 +49,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     private final List<String> tags;
 
     /** The indexes of the components, sorted by name. */
-    private final List<Integer> order;
+    private final int[] order;
+
+    /** For each component, the frames of its name and its tag. */
+    private final byte[][] headings;
 
     /** Maps each current, former and removed name to its component index. */
     private final Map<String, Integer> indexes = new HashMap<>();
@@ -73,7 +77,9 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                 IntStream.range(0, frames.size())
                         .boxed()
                         .sorted(Comparator.comparing(this::name))
-                        .toList();
+                        .mapToInt(Integer::intValue)
+                        .toArray();
+        headings = IntStream.range(0, order.length).mapToObj(this::heading).toArray(byte[][]::new);
         declareNames(type);
     }
 
@@ -157,6 +163,13 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         }
     }
 
+    private byte[] heading(int index) {
+        var target = new ByteArrayOutputStream();
+        TEXT.write(name(index), target);
+        TEXT.write(tags.get(index), target);
+        return target.toByteArray();
+    }
+
     private String name(int index) {
         return shape.components().get(index).name();
     }
@@ -169,8 +182,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         target.write(VERSION);
         target.write(parts.length);
         for (int index : order) {
-            TEXT.write(name(index), target);
-            TEXT.write(tags.get(index), target);
+            target.writeBytes(headings[index]);
             try {
                 frames.get(index).write(parts[index], target);
             } catch (IllegalArgumentException e) {
@@ -187,8 +199,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         var parts = new @Nullable Object[frames.size()];
         boolean[] isStored = new boolean[parts.length];
         for (int i = 0; i < count; i++) {
-            int index = indexOf(readText(source));
-            String tag = readText(source);
+            // A value of this release has the components in this order, so no name is decoded.
+            boolean isExpected = i < order.length && skips(source, bytes, headings[order[i]]);
+            int index = isExpected ? order[i] : indexOf(readText(source));
+            String tag = isExpected ? tags.get(index) : readText(source);
             if (index == REMOVED) {
                 SKIPPED.read(source);
             } else if (isStored[index]) {
@@ -207,6 +221,19 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
             }
         }
         return shape.join(parts);
+    }
+
+    /**
+     * Passes the expected bytes if they are next in a buffer that wraps an array, and returns
+     * whether they were.
+     */
+    private static boolean skips(ByteBuffer source, byte[] all, byte[] expected) {
+        int from = source.position();
+        int to = from + expected.length;
+        boolean isNext =
+                to <= source.limit() && Arrays.equals(all, from, to, expected, 0, expected.length);
+        source.position(isNext ? to : from);
+        return isNext;
     }
 
     /** Validates the header and returns the number of stored components. */

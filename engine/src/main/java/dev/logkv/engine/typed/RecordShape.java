@@ -120,8 +120,15 @@ final class RecordShape<T extends Record> {
         } catch (RuntimeException e) {
             String rejected = type.getTypeName() + " rejected the stored components";
             for (int i = 0; i < parts.length; i++) {
-                if (parts[i] == null && components.get(i).type() instanceof Class<?> plain && plain.isPrimitive()) {
-                    throw new IllegalArgumentException(rejected + ": " + components.get(i).name() + " is null, but declared as " + plain, e);
+                if (parts[i] == null
+                        && components.get(i).type() instanceof Class<?> plain
+                        && plain.isPrimitive()) {
+                    throw Malformed.at(
+                            rejected,
+                            new NullPointerException(
+                                    components.get(i).name()
+                                            + " is null, but declared as "
+                                            + plain));
                 }
             }
             throw Malformed.at(rejected, e);

@@ -290,7 +290,9 @@ public final class Resolution {
     }
 
     private static byte[] rest(ByteBuffer source) {
-        return Arrays.copyOfRange(source.array(), source.position(), source.limit());
+        byte[] rest = new byte[source.remaining()];
+        source.get(source.position(), rest);
+        return rest;
     }
 
     /** Returns the first bytes of a value, followed by others. */

@@ -24,9 +24,6 @@ public final class SchemaEncoder {
     /** The name that precedes a component of a key, if the input has names. */
     private record Label(Object name) {}
 
-    /** The format version of the named records that this class writes. On disk: never renumber. */
-    private static final byte NAMED_VERSION = 1;
-
     /** The schemas that enclose the one being encoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
 
@@ -180,7 +177,9 @@ public final class SchemaEncoder {
             return;
         }
         target.writeBytes(
-                new byte[] {(byte) NamedRecordCodec.MARKER, NAMED_VERSION, (byte) frames.size()});
+                new byte[] {
+                    (byte) NamedRecordCodec.MARKER, NamedRecordCodec.VERSION, (byte) frames.size()
+                });
         frames.forEach(
                 (name, frame) -> {
                     String tag = part(schema, name).tag();

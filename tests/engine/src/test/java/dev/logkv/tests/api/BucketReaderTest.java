@@ -3,14 +3,14 @@ package dev.logkv.tests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.Range;
-import dev.logkv.Snapshot;
 import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
+import dev.logkv.Entry;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.Entry;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
-import dev.logkv.BucketReader;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.List;
@@ -52,8 +52,10 @@ class BucketReaderTest {
         assertThat(reader.getAll(List.of(A, B))).containsExactly(B, null);
         assertThat(reader.peekAll(List.of(A, B), 8)).hasSize(2);
         assertThat(reader.entry(B)).isNull();
-        assertThat(new Entry[] {reader.entry(A), reader.first(), reader.floor(B)}).containsOnly(first);
-        assertThat(new Entry[] {reader.last(), reader.ceiling(B), reader.first(Range.from(B))}).containsOnly(last);
+        assertThat(new Entry[] {reader.entry(A), reader.first(), reader.floor(B)})
+                .containsOnly(first);
+        assertThat(new Entry[] {reader.last(), reader.ceiling(B), reader.first(Range.from(B))})
+                .containsOnly(last);
         assertThat(reader.<Long>read(A, END.minusMillis(1), MemorySegment::byteSize)).isEqualTo(1);
         assertThat(reader.<Long>read(A, END, MemorySegment::byteSize)).isNull();
     }

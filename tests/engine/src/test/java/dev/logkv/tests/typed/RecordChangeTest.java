@@ -5,39 +5,39 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.ChangeBatch;
+import dev.logkv.ChangeFeed;
 import dev.logkv.Codec;
-import dev.logkv.KeyCodec;
-import dev.logkv.Index;
-import dev.logkv.RemovedComponents;
-import dev.logkv.Snapshot;
 import dev.logkv.DuplicateKey;
+import dev.logkv.Expiry;
+import dev.logkv.FeedStart;
+import dev.logkv.FormerNames;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.ChangeFeed;
-import dev.logkv.Transaction;
-import dev.logkv.Expiry;
-import dev.logkv.ChangeBatch;
-import dev.logkv.TypedChange;
 import dev.logkv.Migration;
-import dev.logkv.FeedStart;
-import dev.logkv.TypedEntry;
 import dev.logkv.ProgressListener;
-import dev.logkv.FormerNames;
+import dev.logkv.RemovedComponents;
+import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
+import dev.logkv.TypedChange;
+import dev.logkv.TypedEntry;
 import dev.logkv.tests.support.LoggedMessages;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +75,8 @@ class RecordChangeTest {
         return open(type, List.of());
     }
 
-    private <T extends Record> TypedBucket<Integer, T> open(Class<T> type, List<Index<T, ?>> indexes) {
+    private <T extends Record> TypedBucket<Integer, T> open(
+            Class<T> type, List<Index<T, ?>> indexes) {
         return db.bucket("b", KEYS, named(type), indexes);
     }
 
@@ -83,7 +84,8 @@ class RecordChangeTest {
         return db.bucket("p", KEYS, Codec.ofRecord(LOOKUP, type));
     }
 
-    private TypedBucket<Integer, Cents> migrate(Migration<Cents> migration, List<Index<Cents, ?>> indexes) {
+    private TypedBucket<Integer, Cents> migrate(
+            Migration<Cents> migration, List<Index<Cents, ?>> indexes) {
         return db.bucket("b", KEYS, named(Cents.class), indexes, List.of(migration));
     }
 
@@ -93,13 +95,20 @@ class RecordChangeTest {
     }
 
     private void assertRefused(Class<? extends Record> type, String... words) {
-        assertThatIllegalArgumentException().isThrownBy(() -> open(type)).withMessageContainingAll(words);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> open(type))
+                .withMessageContainingAll(words);
     }
 
     @Test
     void change_thatOnlyALaterRecordBreaks_isRefusedUntilThatIsGone() {
-        enum Both { OPEN, WAITING }
-        enum One { OPEN }
+        enum Both {
+            OPEN,
+            WAITING
+        }
+        enum One {
+            OPEN
+        }
         record Before(Both state, @Nullable Integer size) {}
         record Fewer(One state, Integer size) {}
         record Primitive(Both state, int size) {}
@@ -146,7 +155,9 @@ class RecordChangeTest {
         positional(Phone.class).put(1, new Phone("a", "1"));
         positional(Mail.class).put(1, new Mail("b"));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> positional(Fax.class)).withMessageContaining("component phone");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> positional(Fax.class))
+                .withMessageContaining("component phone");
         assertThat(positional(Phone.class).get(1)).isEqualTo(new Phone("b", "1"));
     }
 
@@ -157,7 +168,9 @@ class RecordChangeTest {
         positional(Mail.class).put(1, new Mail("a"));
         assertThat(positional(Renamed.class).get(1)).isEqualTo(new Renamed("a"));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> positional(Moved.class)).withMessageContaining("email of the value has moved");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> positional(Moved.class))
+                .withMessageContaining("email of the value has moved");
     }
 
     @Test
@@ -184,7 +197,8 @@ class RecordChangeTest {
         mails.put(2, new Mail("a"));
         Index<Phone, String> unique = Index.of("email", KeyCodec.ofString(), Phone::email).unique();
 
-        assertThatThrownBy(() -> open(Phone.class, List.of(unique))).isInstanceOf(DuplicateKey.class);
+        assertThatThrownBy(() -> open(Phone.class, List.of(unique)))
+                .isInstanceOf(DuplicateKey.class);
         assertThat(open(Mail.class).query().count()).isEqualTo(2);
     }
 
@@ -200,7 +214,9 @@ class RecordChangeTest {
         db.write(batch -> older.in(batch).put(3, new Mail("b")));
         older.load(Stream.of(new TypedEntry<>(4, new Mail("b"))));
 
-        assertThat(newer.query().stream()).hasSize(5).allMatch(each -> each.value().equals(new Phone("b", "p" + each.key())));
+        assertThat(newer.query().stream())
+                .hasSize(5)
+                .allMatch(each -> each.value().equals(new Phone("b", "p" + each.key())));
     }
 
     @Test
@@ -215,13 +231,27 @@ class RecordChangeTest {
         var older = open(Old.class);
         Mail x = new Mail("x");
 
-        older.compute(1, old -> new Old(List.of(x, old.list.get(1), old.list.get(0), old.list.get(2)), Set.of(new Mail("a")), Map.of(2, x, 3, x)));
+        older.compute(
+                1,
+                old ->
+                        new Old(
+                                List.of(x, old.list.get(1), old.list.get(0), old.list.get(2)),
+                                Set.of(new Mail("a")),
+                                Map.of(2, x, 3, x)));
 
         Phone plain = new Phone("x", null);
-        var expected = new New(List.of(plain, b, a, twin), Set.of(a, twin), Map.of(2, new Phone("x", "2"), 3, plain));
+        var expected =
+                new New(
+                        List.of(plain, b, a, twin),
+                        Set.of(a, twin),
+                        Map.of(2, new Phone("x", "2"), 3, plain));
         assertThat(newer.get(1)).isEqualTo(expected);
         assertThatIllegalStateException()
-                .isThrownBy(() -> older.compute(1, old -> new Old(List.of(new Mail("y")), old.set, old.map)))
+                .isThrownBy(
+                        () ->
+                                older.compute(
+                                        1,
+                                        old -> new Old(List.of(new Mail("y")), old.set, old.map)))
                 .withMessageContainingAll("record '1'", "later release");
         assertThat(newer.get(1)).isEqualTo(expected);
     }
@@ -240,14 +270,18 @@ class RecordChangeTest {
         open(Mail.class, List.of(before)).put(1, new Mail("Ada"));
 
         reopen(directory);
-        assertThat(open(Phone.class, List.of(same)).query(same).equalTo("Ada").keys()).containsExactly(1);
+        assertThat(open(Phone.class, List.of(same)).query(same).equalTo("Ada").keys())
+                .containsExactly(1);
         try (LogKV reader = LogKV.openReadOnly(directory)) {
             var stale = reader.bucket("b", KEYS, named(Lower.class), List.of(lower));
-            assertThatIllegalStateException().isThrownBy(() -> stale.query(lower).equalTo("ada").count());
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> stale.query(lower).equalTo("ada").count());
         }
-        assertThat(open(Lower.class, List.of(lower)).query(lower).equalTo("ada").keys()).containsExactly(1);
+        assertThat(open(Lower.class, List.of(lower)).query(lower).equalTo("ada").keys())
+                .containsExactly(1);
         reopen(directory);
-        assertThat(open(Mail.class, List.of(before)).query(before).equalTo("Ada").keys()).containsExactly(1);
+        assertThat(open(Mail.class, List.of(before)).query(before).equalTo("Ada").keys())
+                .containsExactly(1);
     }
 
     @Test
@@ -256,19 +290,26 @@ class RecordChangeTest {
         open(Mail.class).put(1, new Mail("Ada"));
 
         for (KeyCodec<String> codec :
-                List.of(text, text.map(each -> each, (String each) -> each.toLowerCase(Locale.ROOT)),
-                        text.map(each -> each, (String each) -> each.toUpperCase(Locale.ROOT)), text)) {
+                List.of(
+                        text,
+                        text.map(each -> each, (String each) -> each.toLowerCase(Locale.ROOT)),
+                        text.map(each -> each, (String each) -> each.toUpperCase(Locale.ROOT)),
+                        text)) {
             Index<Mail, String> index = Index.of("email", codec, Mail::email);
-            assertThat(open(Mail.class, List.of(index)).query(index).equalTo("Ada").keys()).containsExactly(1);
+            assertThat(open(Mail.class, List.of(index)).query(index).equalTo("Ada").keys())
+                    .containsExactly(1);
         }
     }
 
     @Test
     void keyCodec_thatNoLongerFindsItsRecords_isRefused() {
         db.bucket("b", KeyCodec.ofString(), Codec.ofString()).put("Ada", "");
-        KeyCodec<String> lower = KeyCodec.ofString().map(each -> each, each -> each.toLowerCase(Locale.ROOT));
+        KeyCodec<String> lower =
+                KeyCodec.ofString().map(each -> each, each -> each.toLowerCase(Locale.ROOT));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> db.bucket("b", lower, Codec.ofString())).withMessageContaining("'Ada'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> db.bucket("b", lower, Codec.ofString()))
+                .withMessageContaining("'Ada'");
     }
 
     private static final AtomicBoolean IS_STRICT = new AtomicBoolean();
@@ -283,15 +324,20 @@ class RecordChangeTest {
 
     @Test
     void unreadableRecord_namesItsKey_andCanBeReplacedOrDeleted() {
-        Index<Checked, String> unique = Index.of("email", KeyCodec.ofString(), Checked::email).unique();
+        Index<Checked, String> unique =
+                Index.of("email", KeyCodec.ofString(), Checked::email).unique();
         Index<Checked, Integer> length = Index.of("length", KEYS, each -> each.email.length());
         IS_STRICT.set(false);
         var checked = open(Checked.class, List.of(unique, length));
         IntStream.range(0, 5).forEach(key -> checked.put(key, new Checked("bad" + key)));
         IS_STRICT.set(true);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> checked.get(1)).withMessageContainingAll("record '1'", "not an address");
-        assertThatIllegalArgumentException().isThrownBy(() -> checked.query(length).values().toList()).withMessageContaining("record '0'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> checked.get(1))
+                .withMessageContainingAll("record '1'", "not an address");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> checked.query(length).values().toList())
+                .withMessageContaining("record '0'");
         checked.put(0, new Checked("good"));
         checked.delete(1);
         assertThat(checked.query(unique).from("bad2").to("c").deleteAndCount()).isEqualTo(3);
@@ -312,7 +358,10 @@ class RecordChangeTest {
                 LoggedMessages.containing(
                         "cannot be decoded",
                         () -> {
-                            assertThat(open(Checked.class, List.of(index)).verifyIndexes()).singleElement().asString().contains("'1'");
+                            assertThat(open(Checked.class, List.of(index)).verifyIndexes())
+                                    .singleElement()
+                                    .asString()
+                                    .contains("'1'");
                             reopen(directory);
                         });
         IS_STRICT.set(false);
@@ -334,7 +383,8 @@ class RecordChangeTest {
             migrate(TO_CENTS, List.of(byPrice));
             var cents = migrate(TO_CENTS, List.of(byPrice));
 
-            assertThat(cents.query(byPrice).stream()).containsExactly(new TypedEntry<>(1, new Cents(150), end));
+            assertThat(cents.query(byPrice).stream())
+                    .containsExactly(new TypedEntry<>(1, new Cents(150), end));
             assertThatIllegalStateException().isThrownBy(() -> cents.in(before));
             assertThatIllegalStateException().isThrownBy(() -> cents.in(begun));
             assertThatThrownBy(begun::commit).isInstanceOf(LogKVException.Conflict.class);
@@ -346,14 +396,24 @@ class RecordChangeTest {
     }
 
     @Test
-    void migration_ofTheSameComponents_refusesAReleaseWithoutIt_andItsReaders(@TempDir Path directory) {
-        Migration<Cents> doubled = Migration.of(1, named(Cents.class), old -> new Cents(2 * old.price));
+    void migration_ofTheSameComponents_refusesAReleaseWithoutIt_andItsReaders(
+            @TempDir Path directory) {
+        Migration<Cents> doubled =
+                Migration.of(1, named(Cents.class), old -> new Cents(2 * old.price));
         reopen(directory);
         open(Cents.class).put(1, new Cents(1));
 
         try (LogKV reader = LogKV.openReadOnly(directory)) {
             var following = reader.bucket("b", KEYS, named(Cents.class));
-            assertThatIllegalStateException().isThrownBy(() -> reader.bucket("b", KEYS, named(Cents.class), List.of(), List.of(doubled)));
+            assertThatIllegalStateException()
+                    .isThrownBy(
+                            () ->
+                                    reader.bucket(
+                                            "b",
+                                            KEYS,
+                                            named(Cents.class),
+                                            List.of(),
+                                            List.of(doubled)));
             migrate(doubled, List.of());
             reader.refresh();
 
@@ -369,12 +429,17 @@ class RecordChangeTest {
         open(Euros.class).put(1, new Euros(1));
 
         for (String name : List.of("b", "new")) {
-            db.bucket(name, KEYS, named(Cents.class), List.of(), List.of(later, TO_CENTS)).put(2, new Cents(7));
+            db.bucket(name, KEYS, named(Cents.class), List.of(), List.of(later, TO_CENTS))
+                    .put(2, new Cents(7));
         }
 
-        assertThat(migrate(later, List.of()).query().values()).containsExactly(new Cents(100), new Cents(7));
-        assertThat(db.bucket("new", KEYS, named(Cents.class), List.of(), List.of(later)).get(2)).isEqualTo(new Cents(7));
-        assertThatIllegalArgumentException().isThrownBy(() -> migrate(TO_CENTS, List.of())).withMessageContaining("migration 2");
+        assertThat(migrate(later, List.of()).query().values())
+                .containsExactly(new Cents(100), new Cents(7));
+        assertThat(db.bucket("new", KEYS, named(Cents.class), List.of(), List.of(later)).get(2))
+                .isEqualTo(new Cents(7));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> migrate(TO_CENTS, List.of()))
+                .withMessageContaining("migration 2");
     }
 
     @Test
@@ -384,35 +449,52 @@ class RecordChangeTest {
         var old = open(Euros.class);
         old.put(1, new Euros(1.001));
         old.put(2, new Euros(1.002));
-        Migration<Cents> failing = Migration.of(1, named(Euros.class), each -> new Cents(1 / (each.price > 1.001 ? 0 : 1)));
+        Migration<Cents> failing =
+                Migration.of(
+                        1, named(Euros.class), each -> new Cents(1 / (each.price > 1.001 ? 0 : 1)));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> migrate(failing, List.of())).withMessageContainingAll("record '2'", "ArithmeticException");
-        assertThatThrownBy(() -> migrate(TO_CENTS, List.of(unique))).isInstanceOf(DuplicateKey.class);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> migrate(failing, List.of()))
+                .withMessageContainingAll("record '2'", "ArithmeticException");
+        assertThatThrownBy(() -> migrate(TO_CENTS, List.of(unique)))
+                .isInstanceOf(DuplicateKey.class);
         open(Taxed.class).put(3, new Taxed(3, 19));
-        assertThatIllegalArgumentException().isThrownBy(() -> migrate(TO_CENTS, List.of())).withMessageContaining("'tax'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> migrate(TO_CENTS, List.of()))
+                .withMessageContaining("'tax'");
 
-        assertThat(open(Euros.class).query().values().map(Euros::price)).containsExactly(1.001, 1.002, 3.0);
+        assertThat(open(Euros.class).query().values().map(Euros::price))
+                .containsExactly(1.001, 1.002, 3.0);
     }
 
     @Test
     void migration_interrupted_refusesOtherReleases_andResumes() {
-        open(Euros.class).load(IntStream.range(0, 1200).mapToObj(key -> new TypedEntry<>(key, new Euros(key))));
+        open(Euros.class)
+                .load(
+                        IntStream.range(0, 1200)
+                                .mapToObj(key -> new TypedEntry<>(key, new Euros(key))));
         ProgressListener pause =
                 (done, _) -> {
                     if (done > 1300) {
                         throw new CancellationException();
                     }
                 };
-        assertThatThrownBy(() -> migrate(TO_CENTS.withProgress(pause), List.of())).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> migrate(TO_CENTS.withProgress(pause), List.of()))
+                .isInstanceOf(CancellationException.class);
         assertRefused(Euros.class, "was interrupted");
         assertRefused(Cents.class, "was interrupted");
 
         var reports = new ArrayList<List<Long>>();
-        var cents = migrate(TO_CENTS.withProgress((done, total) -> reports.add(List.of(done, total))), List.of());
+        var cents =
+                migrate(
+                        TO_CENTS.withProgress((done, total) -> reports.add(List.of(done, total))),
+                        List.of());
 
         assertThat(reports.getFirst().getFirst()).isGreaterThan(1300);
         assertThat(reports.getLast()).containsExactly(2400L, 2400L);
-        assertThat(cents.query().stream()).hasSize(1200).allMatch(each -> each.value().price == 100L * each.key());
+        assertThat(cents.query().stream())
+                .hasSize(1200)
+                .allMatch(each -> each.value().price == 100L * each.key());
     }
 
     @Test
@@ -426,7 +508,8 @@ class RecordChangeTest {
             ChangeBatch earlier = Objects.requireNonNull(feed.next());
             var expected = new TypedChange.Put<>(1, new Cents(100), null);
             assertThat(cents.changes(earlier)).containsExactly(expected);
-            assertThat(cents.changes(Objects.requireNonNull(feed.next()))).containsExactly(expected);
+            assertThat(cents.changes(Objects.requireNonNull(feed.next())))
+                    .containsExactly(expected);
             assertThatIllegalStateException().isThrownBy(() -> open(Cents.class).changes(earlier));
         }
     }

@@ -48,7 +48,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("core")
-@SuppressWarnings({"NullAway.Init", "UnusedVariable"}) // run sets the fields; reflection reads records
+@SuppressWarnings({
+    "NullAway.Init",
+    "UnusedVariable"
+}) // run sets the fields; reflection reads records
 class ReleaseModelTest {
 
     private static final int STEPS = Effort.of(120, 1500);
@@ -58,9 +61,16 @@ class ReleaseModelTest {
     /** The components that have another name than their fact. */
     private static final Map<String, String> FACTS = Map.of("title", "name", "label", "name");
 
-    enum Few { OPEN, DONE }
+    enum Few {
+        OPEN,
+        DONE
+    }
 
-    enum More { OPEN, DONE, WAITING }
+    enum More {
+        OPEN,
+        DONE,
+        WAITING
+    }
 
     record Box(int width) {}
 
@@ -92,8 +102,19 @@ class ReleaseModelTest {
     record Removed(String name, int count, Few state, Box box) {}
 
     private static final List<Class<? extends Record>> RELEASES =
-            List.of(Base.class, Added.class, Nested.class, Widened.class, Constant.class, Text.class, Branch.class,
-                    Retyped.class, Moved.class, Renamed.class, Undeclared.class, Removed.class);
+            List.of(
+                    Base.class,
+                    Added.class,
+                    Nested.class,
+                    Widened.class,
+                    Constant.class,
+                    Text.class,
+                    Branch.class,
+                    Retyped.class,
+                    Moved.class,
+                    Renamed.class,
+                    Undeclared.class,
+                    Removed.class);
 
     /** A record: its facts by path, such as "box.width", and whether it expires. */
     private record Row(Map<String, Object> facts, boolean expires) {}
@@ -112,10 +133,12 @@ class ReleaseModelTest {
 
     @Test
     void randomReleases_neverReadAWrongValue() {
-        LoggedMessages.containing("'things'", () -> Seeds.run(20_261_231L, Budget.start(1), this::run));
+        LoggedMessages.containing(
+                "'things'", () -> Seeds.run(20_261_231L, Budget.start(1), this::run));
 
         if (Seeds.areFixed()) {
-            assertThat(reached).contains("refused", "kept", "migrated", "resumed", "refused migration");
+            assertThat(reached)
+                    .contains("refused", "kept", "migrated", "resumed", "refused migration");
         }
     }
 
@@ -123,8 +146,14 @@ class ReleaseModelTest {
         random = new SplittableRandom(seed);
         for (boolean named : List.of(true, false)) {
             isNamed = named;
-            Options options = Users.small().segmentBytes(64 << 10).tableBytes(32 << 10).memoryBudget(16 << 20).build();
-            environment = new SimulatedEnvironment(seed, options, TreeShape.of(options.tableBytes()));
+            Options options =
+                    Users.small()
+                            .segmentBytes(64 << 10)
+                            .tableBytes(32 << 10)
+                            .memoryBudget(16 << 20)
+                            .build();
+            environment =
+                    new SimulatedEnvironment(seed, options, TreeShape.of(options.tableBytes()));
             db = environment.open();
             model.clear();
             migrations = List.of();
@@ -151,9 +180,12 @@ class ReleaseModelTest {
 
     private Class<? extends Record> anyRelease() {
         // Mostly the releases that differ by additions, since most others are refused.
-        Class<? extends Record> type = RELEASES.get(random.nextInt(random.nextBoolean() ? 3 : RELEASES.size()));
+        Class<? extends Record> type =
+                RELEASES.get(random.nextInt(random.nextBoolean() ? 3 : RELEASES.size()));
         // By position, these would be renames that the model does not know.
-        boolean isByName = Set.of(Retyped.class, Renamed.class, Undeclared.class, Removed.class).contains(type);
+        boolean isByName =
+                Set.of(Retyped.class, Renamed.class, Undeclared.class, Removed.class)
+                        .contains(type);
         return isByName && !isNamed ? Base.class : type;
     }
 
@@ -274,8 +306,15 @@ class ReleaseModelTest {
 
     /** Some releases index the name in another case, as a changed constructor would. */
     private void open(Class<? extends Record> type, List<Migration<Record>> passed) {
-        Index<Record, String> index = Index.of("name", KeyCodec.ofString(), ReleaseModelTest::indexKey);
-        bucket = db.bucket("things", KeyCodec.ofInt(), codec(type), type == Constant.class ? List.of() : List.of(index), passed);
+        Index<Record, String> index =
+                Index.of("name", KeyCodec.ofString(), ReleaseModelTest::indexKey);
+        bucket =
+                db.bucket(
+                        "things",
+                        KeyCodec.ofInt(),
+                        codec(type),
+                        type == Constant.class ? List.of() : List.of(index),
+                        passed);
         byName = index;
         release = type;
     }
@@ -288,11 +327,18 @@ class ReleaseModelTest {
 
     private void compare() {
         List<TypedEntry<Integer, Record>> expected = new ArrayList<>();
-        model.forEach((key, row) -> expected.add(new TypedEntry<>(key, fromFacts(release, row.facts), row.expires ? EXPIRY : null)));
+        model.forEach(
+                (key, row) ->
+                        expected.add(
+                                new TypedEntry<>(
+                                        key,
+                                        fromFacts(release, row.facts),
+                                        row.expires ? EXPIRY : null)));
         assertThat(bucket.query().stream()).as("%s", release).containsExactlyElementsOf(expected);
         if (release != Constant.class) {
             expected.removeIf(entry -> indexKey(entry.value()) == null);
-            assertThat(bucket.query(byName).stream().sorted(Comparator.comparing(TypedEntry::key))).containsExactlyElementsOf(expected);
+            assertThat(bucket.query(byName).stream().sorted(Comparator.comparing(TypedEntry::key)))
+                    .containsExactlyElementsOf(expected);
             assertThat(bucket.query(byName).count()).isEqualTo(expected.size());
         }
     }
@@ -310,14 +356,18 @@ class ReleaseModelTest {
     @SuppressWarnings("unchecked") // each bucket gets only records of its release
     private Codec<Record> codec(Class<? extends Record> type) {
         var lookup = MethodHandles.lookup();
-        return (Codec<Record>) (isNamed ? Codec.ofNamedRecord(lookup, type) : Codec.ofRecord(lookup, type));
+        return (Codec<Record>)
+                (isNamed ? Codec.ofNamedRecord(lookup, type) : Codec.ofRecord(lookup, type));
     }
 
     private Object anyValue(Class<?> type) {
         if (type.isEnum()) {
-            return type.getEnumConstants()[random.nextInt(type.getEnumConstants().length)].toString();
+            return type.getEnumConstants()[random.nextInt(type.getEnumConstants().length)]
+                    .toString();
         }
-        return type == String.class ? List.of("OPEN", "DONE", "a", "b").get(random.nextInt(4)) : (Object) random.nextLong(1, 1000);
+        return type == String.class
+                ? List.of("OPEN", "DONE", "a", "b").get(random.nextInt(4))
+                : (Object) random.nextLong(1, 1000);
     }
 
     /** Returns what a release must read. It throws if a fact does not fit its component. */
@@ -327,19 +377,28 @@ class ReleaseModelTest {
 
     private static String pathOf(RecordComponent component) {
         boolean isInBox = Set.of(Box.class, DeepBox.class).contains(component.getDeclaringRecord());
-        return (isInBox ? "box." : "") + FACTS.getOrDefault(component.getName(), component.getName());
+        return (isInBox ? "box." : "")
+                + FACTS.getOrDefault(component.getName(), component.getName());
     }
 
     private static List<String> paths(Class<?> type) {
         return Stream.of(type.getRecordComponents())
-                .flatMap(each -> each.getType().isRecord() ? paths(each.getType()).stream() : Stream.of(pathOf(each)))
+                .flatMap(
+                        each ->
+                                each.getType().isRecord()
+                                        ? paths(each.getType()).stream()
+                                        : Stream.of(pathOf(each)))
                 .toList();
     }
 
     private static Record build(Class<?> type, Function<RecordComponent, @Nullable Object> facts) {
         Object[] parts =
                 Stream.of(type.getRecordComponents())
-                        .map(each -> each.getType().isRecord() ? build(each.getType(), facts) : as(each.getType(), facts.apply(each)))
+                        .map(
+                                each ->
+                                        each.getType().isRecord()
+                                                ? build(each.getType(), facts)
+                                                : as(each.getType(), facts.apply(each)))
                         .toArray();
         try {
             return (Record) type.getDeclaredConstructors()[0].newInstance(parts);
@@ -354,7 +413,10 @@ class ReleaseModelTest {
             return type == int.class ? (Object) Math.toIntExact(number) : (Object) number;
         }
         return type.isEnum()
-                ? Stream.of(type.getEnumConstants()).filter(each -> each.toString().equals(fact)).findFirst().orElseThrow()
+                ? Stream.of(type.getEnumConstants())
+                        .filter(each -> each.toString().equals(fact))
+                        .findFirst()
+                        .orElseThrow()
                 : type.cast(fact);
     }
 

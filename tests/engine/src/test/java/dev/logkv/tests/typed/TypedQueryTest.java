@@ -11,33 +11,33 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Codec;
-import dev.logkv.KeyCodec;
-import dev.logkv.Index;
 import dev.logkv.Durability;
-import dev.logkv.LogKV;
-import dev.logkv.Transaction;
 import dev.logkv.Expiry;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
 import dev.logkv.Query;
-import dev.logkv.TypedEntry;
+import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
+import dev.logkv.TypedEntry;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.typed.Users.User;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.ZonedDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,10 @@ class TypedQueryTest {
 
     private static List<OffsetDateTime> hoursInThreeOffsets() {
         return IntStream.range(0, 12)
-                .mapToObj(n -> NOON.plusHours(n / 3).withOffsetSameInstant(ZoneOffset.ofHours(5 * (n % 3 - 1))))
+                .mapToObj(
+                        n ->
+                                NOON.plusHours(n / 3)
+                                        .withOffsetSameInstant(ZoneOffset.ofHours(5 * (n % 3 - 1))))
                 .toList();
     }
 
@@ -78,14 +81,16 @@ class TypedQueryTest {
     void period_ofTimesWithOffsetsOrZones_comparesInstants() {
         List<OffsetDateTime> times = hoursInThreeOffsets();
         for (var query : queries(KeyCodec.ofOffsetDateTime(), times)) {
-            assertThat(query.from(times.get(4)).to(times.get(10)).keys()).isEqualTo(times.subList(3, 9));
+            assertThat(query.from(times.get(4)).to(times.get(10)).keys())
+                    .isEqualTo(times.subList(3, 9));
             assertThat(query.through(times.get(4)).count()).isEqualTo(6);
             assertThat(query.equalTo(times.get(4)).count()).isEqualTo(1);
         }
         List<ZonedDateTime> zoned = times.stream().map(OffsetDateTime::toZonedDateTime).toList();
         ZonedDateTime one = NOON.plusHours(1).atZoneSameInstant(ZoneId.of("Europe/Oslo"));
         for (var query : queries(KeyCodec.ofZonedDateTime().reversed(), zoned)) {
-            assertThat(query.from(one).through(one).keys()).containsExactlyInAnyOrderElementsOf(zoned.subList(3, 6));
+            assertThat(query.from(one).through(one).keys())
+                    .containsExactlyInAnyOrderElementsOf(zoned.subList(3, 6));
         }
     }
 
@@ -93,11 +98,13 @@ class TypedQueryTest {
     void bound_withAPartAfterItsOffset_comparesTheInstantAndThenThatPart() {
         record Slot(String room, OffsetDateTime at, int id) {}
         List<OffsetDateTime> times = hoursInThreeOffsets();
-        List<Slot> slots = IntStream.range(0, 12).mapToObj(n -> new Slot("a", times.get(n), -n)).toList();
+        List<Slot> slots =
+                IntStream.range(0, 12).mapToObj(n -> new Slot("a", times.get(n), -n)).toList();
         OffsetDateTime one = NOON.plusHours(1);
 
         for (var query : queries(KeyCodec.ofRecord(LOOKUP, Slot.class), slots)) {
-            assertThat(query.fromPrefix("a", one).toPrefix("a", one.plusHours(1)).keys()).isEqualTo(slots.subList(3, 6));
+            assertThat(query.fromPrefix("a", one).toPrefix("a", one.plusHours(1)).keys())
+                    .isEqualTo(slots.subList(3, 6));
             var part = query.from(new Slot("a", one, -4)).to(new Slot("a", one.plusHours(1), -7));
             assertThat(part.keys().map(Slot::id)).containsExactly(-3, -4, -8);
             assertThat(part.limit(2).count()).isEqualTo(2);
@@ -109,11 +116,17 @@ class TypedQueryTest {
         record Newest(String room, Instant at) {}
         Instant start = NOON.toInstant();
         Instant end = start.plusSeconds(2);
-        var codec = KeyCodec.ofRecord(LOOKUP, Newest.class, Map.of("at", KeyCodec.ofInstant().reversed()));
+        var codec =
+                KeyCodec.ofRecord(
+                        LOOKUP, Newest.class, Map.of("at", KeyCodec.ofInstant().reversed()));
 
         for (var query : queries(codec, List.of(new Newest("a", start.plusSeconds(1))))) {
-            assertThatIllegalArgumentException().isThrownBy(() -> query.fromPrefix("a", start).toPrefix("a", end)).withMessageContaining("greater value");
-            assertThatIllegalArgumentException().isThrownBy(() -> query.through(new Newest("a", end)).from(new Newest("a", start)));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> query.fromPrefix("a", start).toPrefix("a", end))
+                    .withMessageContaining("greater value");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(
+                            () -> query.through(new Newest("a", end)).from(new Newest("a", start)));
             assertThat(query.fromPrefix("a", end).toPrefix("a", start).count()).isEqualTo(1);
         }
     }
@@ -121,25 +134,35 @@ class TypedQueryTest {
     @Test
     void startsWith_selectsTheTextsWithAStart_inEveryEncoding() {
         List<String> texts = List.of("", "a", "a\0", "a\0b", "a\1", "ab", "b", "é", "éa");
-        for (KeyCodec<String> codec : List.of(KeyCodec.ofString(), KeyCodec.ofString().reversed())) {
+        for (KeyCodec<String> codec :
+                List.of(KeyCodec.ofString(), KeyCodec.ofString().reversed())) {
             for (var query : queries(codec, texts)) {
                 for (String start : texts) {
                     assertThat(query.startsWith(start).keys())
-                            .containsExactlyInAnyOrderElementsOf(texts.stream().filter(text -> text.startsWith(start)).toList());
+                            .containsExactlyInAnyOrderElementsOf(
+                                    texts.stream().filter(text -> text.startsWith(start)).toList());
                 }
             }
         }
         users.put(1, user("ada"));
         assertThat(users.query(BY_PLACE).startsWith("Os").keys()).containsExactly(1);
-        assertThatIllegalArgumentException().isThrownBy(() -> users.query(BY_PLACE).startsWith("Oslo", "3"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> users.query(BY_PLACE).startsWith("Oslo", "3"));
         assertThatIllegalArgumentException().isThrownBy(() -> users.query().startsWith("1"));
     }
 
     @Test
     void nullablePart_sortsFirst_andCanBeQueried() {
         record Owner(int team, @Nullable String name) {}
-        var codec = KeyCodec.ofRecord(LOOKUP, Owner.class, Map.of("name", KeyCodec.ofString().nullable()));
-        List<Owner> owners = List.of(new Owner(1, null), new Owner(1, ""), new Owner(1, "ada"), new Owner(2, null));
+        var codec =
+                KeyCodec.ofRecord(
+                        LOOKUP, Owner.class, Map.of("name", KeyCodec.ofString().nullable()));
+        List<Owner> owners =
+                List.of(
+                        new Owner(1, null),
+                        new Owner(1, ""),
+                        new Owner(1, "ada"),
+                        new Owner(2, null));
 
         for (var query : queries(codec, owners)) {
             assertThat(query.keys()).isEqualTo(owners);
@@ -153,7 +176,9 @@ class TypedQueryTest {
     void filter_appliesBeforeLimitsPagesAndDeletions() {
         users.load(Users.numbered(10));
         for (Query<?, Integer, User> all : List.of(users.query(), users.query(BY_EMAIL))) {
-            var odd = all.filter(user -> user.email().charAt(1) % 2 == 1).filter(user -> !"u3".equals(user.email()));
+            var odd =
+                    all.filter(user -> user.email().charAt(1) % 2 == 1)
+                            .filter(user -> !"u3".equals(user.email()));
             var first = odd.page(2);
             var second = odd.after(first.next()).page(2);
 
@@ -162,7 +187,8 @@ class TypedQueryTest {
             assertThat(second.next()).isNull();
             assertThat(odd.limit(3).count()).isEqualTo(3);
         }
-        assertThat(users.query().filter(user -> "u4".equals(user.email())).takeFirst().key()).isEqualTo(4);
+        assertThat(users.query().filter(user -> "u4".equals(user.email())).takeFirst().key())
+                .isEqualTo(4);
         users.query().filter(user -> !"u5".equals(user.email())).delete();
         assertThat(users.query().keys()).containsExactly(5);
     }
@@ -171,10 +197,12 @@ class TypedQueryTest {
     void count_decodesNoRecord_andIgnoresEntriesThatOutlivedTheirs() {
         var decoded = new AtomicInteger();
         Codec<String> counting =
-                Codec.of(Codec.ofString()::encode, bytes -> {
-                    decoded.incrementAndGet();
-                    return Codec.ofString().decode(bytes);
-                });
+                Codec.of(
+                        Codec.ofString()::encode,
+                        bytes -> {
+                            decoded.incrementAndGet();
+                            return Codec.ofString().decode(bytes);
+                        });
         Index<String, String> index = Index.of("same", KeyCodec.ofString(), text -> text);
         var texts = db.bucket("texts", Users.KEYS, counting, List.of(index));
         texts.put(1, "old", Expiry.after(Duration.ofSeconds(1)));
@@ -193,13 +221,24 @@ class TypedQueryTest {
         IntStream.range(0, 4).forEach(key -> users.put(key, user("u" + key, "a", "b")));
 
         assertThat(users.query().from(3).deleteAndCount()).isEqualTo(1);
-        assertThat(users.query(BY_TAG).limit(4).filter(user -> !"u0".equals(user.email())).deleteAndCount()).isEqualTo(2);
+        assertThat(
+                        users.query(BY_TAG)
+                                .limit(4)
+                                .filter(user -> !"u0".equals(user.email()))
+                                .deleteAndCount())
+                .isEqualTo(2);
         assertThat(users.query().deleteAndCount()).isEqualTo(1);
     }
 
     @Test
     void writesWithoutAResult_whileTheirRecordsExpire_doNotConflict() {
-        IntStream.range(0, 4).forEach(key -> users.put(key, user("u" + key, "a"), Expiry.after(Duration.ofSeconds(1))));
+        IntStream.range(0, 4)
+                .forEach(
+                        key ->
+                                users.put(
+                                        key,
+                                        user("u" + key, "a"),
+                                        Expiry.after(Duration.ofSeconds(1))));
 
         try (Transaction tx = db.begin()) {
             users.in(tx).put(0, user("u0", "b"));
@@ -214,14 +253,17 @@ class TypedQueryTest {
 
     @Test
     void deleteInSteps_besideWrites_sparesWhatNoLongerMatches() {
-        users.load(IntStream.range(0, 1200).mapToObj(key -> new TypedEntry<>(key, user("u" + key, "old"))));
+        users.load(
+                IntStream.range(0, 1200)
+                        .mapToObj(key -> new TypedEntry<>(key, user("u" + key, "old"))));
         var hasWritten = new AtomicBoolean();
         var query =
                 users.query(BY_TAG)
                         .equalTo("old")
                         .filter(
                                 _ -> {
-                                    if (!hasWritten.getAndSet(true)) { // after the selection has begun
+                                    if (!hasWritten.getAndSet(
+                                            true)) { // after the selection has begun
                                         users.put(1, user("u1", "new"));
                                         users.put(1100, user("changed", "old"));
                                         users.delete(1101);
@@ -232,7 +274,10 @@ class TypedQueryTest {
 
         assertThat(query.deleteInSteps()).isEqualTo(1198);
         assertThat(users.query().keys()).containsExactly(1, 5000);
-        db.update(tx -> assertThatIllegalStateException().isThrownBy(() -> users.in(tx).query().deleteInSteps()));
+        db.update(
+                tx ->
+                        assertThatIllegalStateException()
+                                .isThrownBy(() -> users.in(tx).query().deleteInSteps()));
     }
 
     @Test
@@ -243,7 +288,16 @@ class TypedQueryTest {
                 tx -> {
                     var view = users.in(tx);
                     assertThat(view.query(BY_TAG).keys()).containsExactly(1, 1, 1);
-                    view.query(BY_TAG).stream().forEach(each -> view.put(each.key(), user(each.value().email() + "!", "a", "b", "c")));
+                    view.query(BY_TAG).stream()
+                            .forEach(
+                                    each ->
+                                            view.put(
+                                                    each.key(),
+                                                    user(
+                                                            each.value().email() + "!",
+                                                            "a",
+                                                            "b",
+                                                            "c")));
                 });
 
         assertThat(users.get(1).email()).isEqualTo("u!");
@@ -256,17 +310,21 @@ class TypedQueryTest {
             assertThat(texts.insert("a")).isEqualTo(1);
             texts.put(2L, "b");
             texts.put(7L, "c");
-            assertThat(own.<Long, RuntimeException>transact(tx -> texts.in(tx).insert("d"))).isEqualTo(8);
+            assertThat(own.<Long, RuntimeException>transact(tx -> texts.in(tx).insert("d")))
+                    .isEqualTo(8);
             own.write(batch -> texts.in(batch).insert("e"));
             assertThat(texts.query().from(8L).deleteAndCount()).isEqualTo(2);
         }
         try (LogKV own = LogKV.open(directory, Users.small().build())) {
-            assertThat(own.bucket("texts", KeyCodec.ofLong(), Codec.ofString()).nextId()).isEqualTo(10);
+            assertThat(own.bucket("texts", KeyCodec.ofLong(), Codec.ofString()).nextId())
+                    .isEqualTo(10);
             own.dropBucket("texts");
-            assertThat(own.bucket("texts", KeyCodec.ofLong(), Codec.ofString()).nextId()).isEqualTo(1);
+            assertThat(own.bucket("texts", KeyCodec.ofLong(), Codec.ofString()).nextId())
+                    .isEqualTo(1);
         }
         assertThat(users.nextId()).isEqualTo(1);
-        assertThatThrownBy(() -> users.insert(user("a"))).isInstanceOf(UnsupportedOperationException.class);
+        assertThatThrownBy(() -> users.insert(user("a")))
+                .isInstanceOf(UnsupportedOperationException.class);
     }
 
     @Test
@@ -274,13 +332,19 @@ class TypedQueryTest {
         var texts = db.bucket("texts", KeyCodec.ofLong(), Codec.ofString());
         var counts = db.bucket("counts", Users.KEYS, Codec.ofLong());
         Runnable insert =
-                () -> db.update(tx -> {
-                    counts.in(tx).add(0, 1);
-                    texts.in(tx).insert("");
-                }, Durability.SYNC);
+                () ->
+                        db.update(
+                                tx -> {
+                                    counts.in(tx).add(0, 1);
+                                    texts.in(tx).insert("");
+                                },
+                                Durability.SYNC);
 
         try (var threads = Executors.newFixedThreadPool(3)) {
-            Stream.generate(() -> CompletableFuture.runAsync(insert, threads)).limit(200).toList().forEach(CompletableFuture::join);
+            Stream.generate(() -> CompletableFuture.runAsync(insert, threads))
+                    .limit(200)
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
 
         assertThat(texts.query().count()).isEqualTo(200);
