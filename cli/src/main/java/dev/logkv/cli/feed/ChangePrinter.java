@@ -72,7 +72,7 @@ final class ChangePrinter {
         this.streams = streams;
         this.db = db;
         this.feed = feed;
-        this.lines = new BatchLineWriter(streams.out());
+        this.lines = BatchLineWriter.ofChanges(streams.out(), db);
         this.isResumed = after > 0 || feed.position().isInsideLoad();
         this.hasPositions = hasPositions;
         this.printed = Math.max(after, feed.sequence());

@@ -2,14 +2,17 @@ package dev.logkv.cli.record;
 
 import dev.logkv.Change;
 import dev.logkv.FeedPosition;
+import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -23,6 +26,9 @@ public final class BatchLineWriter {
     private final int partBytes;
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private long bytes;
+
+    /** Gives the codecs of a bucket, by which {@code write} would parse the text of a line. */
+    private Function<String, BucketText> texts = _ -> BucketText.RAW;
 
     /** Creates a writer. The stream should be buffered, and is not closed. */
     public BatchLineWriter(OutputStream out) {
@@ -39,6 +45,14 @@ public final class BatchLineWriter {
         return new BatchLineWriter(out, PART_BYTES);
     }
 
+    /** Returns a writer for the changes of a store, which {@code write} may read as well. */
+    public static BatchLineWriter ofChanges(OutputStream out, LogKV db) {
+        var writer = new BatchLineWriter(out);
+        var known = new HashMap<String, BucketText>();
+        writer.texts = bucket -> known.computeIfAbsent(bucket, _ -> new BucketText(db, bucket, ""));
+        return writer;
+    }
+
     /** Writes an operation of the current batch. */
     public void change(Change change) throws IOException {
         operation(change instanceof Change.Put put ? afterParts(put) : change);
@@ -53,7 +67,7 @@ public final class BatchLineWriter {
             line(
                     json -> {
                         begin(json, "part", "");
-                        bytes(json, "value", part);
+                        bytes(json, "value", part, BucketText.RAW);
                     });
         }
         return from == 0
@@ -66,24 +80,25 @@ public final class BatchLineWriter {
     }
 
     private void operation(Change change) throws IOException {
+        BucketText types = texts.apply(change.bucket());
         line(
                 json -> {
                     switch (change) {
                         case Change.Put put -> {
                             begin(json, "put", change.bucket());
-                            bytes(json, "key", put.key());
-                            bytes(json, "value", put.value());
+                            bytes(json, "key", put.key(), types);
+                            bytes(json, "value", put.value(), types);
                             if (put.expiry() != null) {
                                 json.writeStringProperty("expires", put.expiry().toString());
                             }
                         }
                         case Change.Delete delete -> {
                             begin(json, "delete", change.bucket());
-                            bytes(json, "key", delete.key());
+                            bytes(json, "key", delete.key(), types);
                         }
                         case Change.DeleteRange delete -> {
                             begin(json, "deleteRange", change.bucket());
-                            range(json, delete.range());
+                            range(json, delete.range(), types);
                         }
                         case Change.DropBucket _ -> begin(json, "dropBucket", change.bucket());
                     }
@@ -175,23 +190,23 @@ public final class BatchLineWriter {
         }
     }
 
-    private static void range(JsonGenerator json, Range range) {
+    private static void range(JsonGenerator json, Range range, BucketText types) {
         byte @Nullable [] from = range.from();
         byte @Nullable [] to = range.to();
         if (from != null) {
-            bytes(json, "from", from);
+            bytes(json, "from", from, types);
         }
         if (to != null) {
-            bytes(json, "to", to);
+            bytes(json, "to", to, types);
         }
         if (from == null && to == null) {
             json.writeBooleanProperty("all", true);
         }
     }
 
-    private static void bytes(JsonGenerator json, String name, byte[] bytes) {
+    private static void bytes(JsonGenerator json, String name, byte[] bytes, BucketText types) {
         String text = KeyText.utf8(bytes);
-        if (text != null) {
+        if (text != null && !types.isMisread(bytes, !name.equals("value"))) {
             json.writeStringProperty(name, text);
         } else {
             json.writeStringProperty(name + BytesName.CAMEL_HEX, HexFormat.of().formatHex(bytes));

@@ -207,6 +207,17 @@ public final class BucketText {
         }
     }
 
+    /** Returns whether stored bytes, written as text, would be parsed as another key or value. */
+    public boolean isMisread(byte[] stored, boolean isKey) {
+        try {
+            var field = new Field(Source.TEXT, stored);
+            return keysForOutput() != null
+                    && !Arrays.equals(isKey ? key(field, false) : value(field, false), stored);
+        } catch (IllegalArgumentException | Unusable e) {
+            return false; // refused, not misread
+        }
+    }
+
     private StoredCodecs.@Nullable Type keysForOutput() {
         try {
             StoredCodecs known = codecs();

@@ -4,6 +4,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.record.BucketText;
@@ -76,6 +77,9 @@ final class PlainCommands {
         }
         BucketText text =
                 texts.computeIfAbsent(bucket.name(), each -> new BucketText(db, each, "--hex"));
+        if (!name.equals("get")) {
+            ReservedBuckets.checkWritable(db, bucket.name());
+        }
         if (arguments == 2 && name.equals("put")) {
             bucket.put(
                     text.key(field(words, 1), true),

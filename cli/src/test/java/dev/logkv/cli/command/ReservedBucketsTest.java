@@ -63,6 +63,10 @@ class ReservedBucketsTest {
                         Cli.run("incr", store, "k", "-b", "redis.state"),
                         Cli.run("delete", store, "k", "-b", "redis.keys"),
                         Cli.run("delete", store, "--all", "-b", "redis.expiry"),
+                        Cli.runWithInput(
+                                "put k v -b redis.keys".getBytes(StandardCharsets.UTF_8),
+                                "shell",
+                                store),
                         Cli.run("drop", store, "redis.elements"),
                         Cli.runWithInput(
                                 csv,

@@ -266,6 +266,24 @@ class TypedCommandsTest {
     }
 
     @Test
+    void changes_ofNumbersWhoseBytesAreDigits_areWrittenBackAsTheSame() {
+        ok("ints", "put", "--hex", hex("1234"), hex("5678"));
+        String before = ok("ints", "scan", "--json");
+        String lines =
+                Cli.run("changes", store, "--from", "1")
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains("\"put\",\"bucket\":\"ints\""))
+                        .findFirst()
+                        .orElseThrow();
+        ok("ints", "delete", "--hex", hex("1234"));
+
+        Cli.runWithInput(lines.getBytes(UTF_8), "write", store, "-");
+
+        assertThat(ok("ints", "scan", "--json")).isEqualTo(before);
+    }
+
+    @Test
     void rawExports_importBackByteForByte(@TempDir Path copy) {
         ok("counts", "put", "a", 7);
         ok("ints", "put", "--hex", hex("1234"), hex("abcd"));
