@@ -1,0 +1,28 @@
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import dev.logkv.LogKV;
+import dev.logkv.Migration;
+import java.lang.invoke.MethodHandles;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The third release of the inventory, which keeps prices in cents. */
+public final class Release3 {
+    record Item(String barcode, long cents, long stock, String supplier) {}
+
+    static final Codec<Item> ITEMS = Codec.ofNamedRecord(MethodHandles.lookup(), Item.class);
+
+    static Item inCents(Release2.Item old) {
+        long cents = old.price().movePointRight(2).longValueExact();
+        return new Item(old.barcode(), cents, old.stock(), old.supplier());
+    }
+
+    static final Migration<Item> TO_CENTS = Migration.of(1, Release2.ITEMS, Release3::inCents);
+
+    public static void main(String[] args) {
+        try (LogKV db = LogKV.open(Path.of("inventory-data"))) {
+            var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(), List.of(TO_CENTS));
+            IO.println(items.get(args[0]));
+        }
+    }
+}
