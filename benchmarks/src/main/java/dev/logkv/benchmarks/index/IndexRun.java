@@ -27,6 +27,9 @@ public final class IndexRun {
     /** A cold measurement has this many times fewer steps than a warm one. */
     private static final int COLD_SHARE = 50;
 
+    /** Enough for the JIT compiler, and for the compaction that follows the writes. */
+    private static final int WARM_UP_TIMES = 3;
+
     private static final List<String> SYMBOLS = List.of("btc-usdt", "eth-usdt", "xrp-eth");
 
     /** Odd, so that the multiples of different numbers differ. */
@@ -117,7 +120,7 @@ public final class IndexRun {
     /** Measures the first steps of a read, and after a warm-up all of them. */
     private static void measureColdAndWarm(String name, int steps, Step step) throws SQLException {
         measure(name + "-cold", Math.max(1, steps / COLD_SHARE), 1, step);
-        for (int i = 0; i < steps; i++) {
+        for (int i = 0; i < WARM_UP_TIMES * steps; i++) {
             step.run(i);
         }
         measure(name + "-warm", steps, 1, step);
