@@ -256,7 +256,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * compares the indexes with them, and refuses codecs that would misread or reject one. A record
      * may evolve as its codec allows, and a release that has added components can be rolled back.
      * Any other change needs a {@link Migration}. The store cannot tell two custom codecs apart,
-     * and then only checks that the first record can be decoded.
+     * and then only checks that they can decode some of the first records.
      *
      * <p>Before this returns, it builds each index that is new, has a new version, or has missed a
      * write, unless the index is {@linkplain Index#deferred deferred}. An index misses the writes
@@ -293,8 +293,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * its records if it has not had one of the migrations. Only the one with the least such number
      * runs, and the bucket has then had them all. A new bucket needs none.
      *
-     * @param migrations with distinct numbers. One may be left out once all stores have had it,
-     *     unless it is the last and its old codec has the same components as the new one
+     * @param migrations with distinct numbers. The greatest is the version of the records, so every
+     *     later open must pass it, if only as {@link Migration#completed}
      * @throws IllegalArgumentException also if a record cannot be converted, in which case none was
      * @throws IllegalStateException if the store is read-only and needs a migration
      */

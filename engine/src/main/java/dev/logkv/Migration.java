@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A function that converts the stored records of a typed bucket, for a change that the new codec
@@ -31,17 +32,20 @@ import java.util.function.Function;
 public final class Migration<V> {
 
     private final int number;
-    private final Codec<?> oldCodec;
+    private final @Nullable Codec<?> oldCodec;
     private final Function<Object, ? extends V> function;
     private final ProgressListener listener;
 
     private Migration(
             int number,
-            Codec<?> oldCodec,
+            @Nullable Codec<?> oldCodec,
             Function<Object, ? extends V> function,
             ProgressListener listener) {
+        if (number < 1) {
+            throw new IllegalArgumentException("number is " + number + "; must be at least 1");
+        }
         this.number = number;
-        this.oldCodec = requireNonNull(oldCodec);
+        this.oldCodec = oldCodec;
         this.function = requireNonNull(function);
         this.listener = requireNonNull(listener);
     }
@@ -58,11 +62,23 @@ public final class Migration<V> {
     @SuppressWarnings("unchecked") // the function receives only values of the old codec
     public static <O, V> Migration<V> of(
             int number, Codec<O> oldCodec, Function<? super O, ? extends V> function) {
-        if (number < 1) {
-            throw new IllegalArgumentException("number is " + number + "; must be at least 1");
-        }
         return new Migration<>(
-                number, oldCodec, (Function<Object, ? extends V>) function, ProgressListener.NONE);
+                number,
+                requireNonNull(oldCodec),
+                (Function<Object, ? extends V>) function,
+                ProgressListener.NONE);
+    }
+
+    /**
+     * Stands for the migrations up to a number, once all stores have had them and their functions
+     * are deleted. A bucket that has not had them is refused.
+     */
+    public static <V> Migration<V> completed(int number) {
+        Function<Object, V> none =
+                old -> {
+                    throw new IllegalStateException("migration " + number + " has no function");
+                };
+        return new Migration<>(number, null, none, ProgressListener.NONE);
     }
 
     /**
@@ -78,8 +94,8 @@ public final class Migration<V> {
         return number;
     }
 
-    /** Returns the codec of the old records. */
-    public Codec<?> oldCodec() {
+    /** Returns the codec of the old records, or null for a {@link #completed} migration. */
+    public @Nullable Codec<?> oldCodec() {
         return oldCodec;
     }
 

@@ -71,7 +71,8 @@ public interface Query<Q, K, V> {
      * Selects the records whose key is a text that starts with the given one. For a composite key,
      * give the leading components, and last the start of a text: {@code startsWith("acme", "Jo")}.
      *
-     * @throws IllegalArgumentException if the last component is not text, or as for {@link #prefix}
+     * @throws IllegalArgumentException if the last component is not text or has a mapped codec, or
+     *     as for {@link #prefix}
      */
     default Query<Q, K, V> startsWith(@Nullable Object... components) {
         throw new UnsupportedOperationException("startsWith");

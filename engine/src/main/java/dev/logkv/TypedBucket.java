@@ -188,7 +188,8 @@ public interface TypedBucket<K, V> {
     /**
      * Returns the changes to this bucket in a batch of a {@link ChangeFeed}, in order. Feeds do not
      * report expiry. {@link ChangeFeed#only} restricts a feed to this bucket. A {@link Migration}
-     * appears as a put of each record, and converts the changes that were made before it.
+     * appears as a put of each record, and the last one converts the changes that were made before
+     * it.
      */
     List<TypedChange<K, V>> changes(ChangeBatch batch);
 

@@ -73,13 +73,10 @@ final class BucketIndexes {
 
     private volatile boolean isDropped;
 
-    /** The recorded history, and in a read-only store the sequence number at which it was read. */
+    /** The recorded history, and the sequence number at which it was read. */
     private volatile @Nullable History history;
 
     private volatile long historyReadAt = -1;
-
-    /** Earlier sequence numbers may see records from before a migration. */
-    private volatile long migratedAt;
 
     private final Ids ids = new Ids();
 
@@ -139,39 +136,77 @@ final class BucketIndexes {
     synchronized void reload() {
         long sequence = host.sequence(null);
         Bucket types = host.db().findBucket(TypedBuckets.TYPES);
-        History before = history;
-        History read = History.read(types == null ? null : host.unguarded(types), records.name());
-        if (before != null && read != null && before.migration() != read.migration()) {
-            migratedAt = sequence;
-        }
-        history = read;
+        history = History.read(types == null ? null : host.unguarded(types), records.name());
         historyReadAt = sequence;
     }
 
-    /**
-     * Records a history. Each writer takes it after its lock or its watch, like the layout, so no
-     * write that follows was made under the earlier one.
-     */
+    /** Records a history. */
     synchronized void record(History next) {
-        long stamp = direct.writeLock();
-        history = next;
-        direct.unlockWrite(stamp);
+        announce(next);
         try {
             write(batch -> next.write(batch, types(), records.name()));
         } finally {
             reload();
         }
-        if (next.isMigrating()) {
-            publish(List.of()); // their codecs are about to be wrong
+    }
+
+    /**
+     * Gives the handles a history. A writer takes it after its lock or its watch, like the layout,
+     * so once the row of codecs is rewritten, no write follows that was made under the earlier one.
+     */
+    private void announce(History next) {
+        long stamp = direct.writeLock();
+        history = next;
+        direct.unlockWrite(stamp);
+    }
+
+    /**
+     * Runs the trial of a migration while the open handles are refused, and records its beginning.
+     * If the trial fails, they get their indexes back. The caller runs {@link #exclusively}.
+     */
+    void tryMigration(History begun, Runnable trial) {
+        List<Declared> before = layout.indexes().stream().map(Live::declared).toList();
+        try {
+            synchronized (this) {
+                if (history != null) {
+                    announce(begun);
+                    write(this::touch);
+                }
+            }
+            trial.run();
+            record(begun);
+        } catch (RuntimeException | Error e) {
+            recover(
+                    e,
+                    () -> {
+                        withdrawAll();
+                        if (before.isEmpty()) {
+                            withdrawUnbuilt(List.of());
+                        } else {
+                            registerAndBuild(before);
+                        }
+                    });
+            recover(e, this::reload);
+            throw e;
         }
+        withdrawAll(); // their codecs are about to be wrong
+    }
+
+    private synchronized void withdrawAll() {
+        publish(List.of());
     }
 
     /** Refuses a snapshot or a transaction that sees records from before a migration. */
-    void checkSequence(long sequence) {
-        if (sequence < migratedAt) {
-            throw new IllegalStateException(
-                    "bucket '%s' was migrated after this snapshot or transaction began"
-                            .formatted(records.name()));
+    void checkMigrated(BucketView<?, ?> view, long sequence) {
+        History now = history();
+        if (now != null && now.run() != null && sequence < historyReadAt) {
+            History then =
+                    History.read(view.reader(host.db().bucket(TypedBuckets.TYPES)), records.name());
+            if (then == null || then.isMigrating() || then.migration() != view.codecs.migration) {
+                throw new IllegalStateException(
+                        "bucket '%s' was migrated after this snapshot or transaction began"
+                                .formatted(records.name()));
+            }
         }
     }
 
@@ -310,6 +345,7 @@ final class BucketIndexes {
                 declared.matches(row)
                         && row.hasToken(host.token())
                         && declared.isStampOf(row)
+                        && !declared.codecs().isTrial() // another function may have built it
                         && (!declared.hasFunction()
                                 || IndexCheck.agreesAtEnds(this, new Live(declared, row)));
         if (isTrusted) {
@@ -339,6 +375,10 @@ final class BucketIndexes {
         } else if (!replaceFunctions(indexes)) {
             building.lock();
             try {
+                RecordCodecs<?, ?> codecs = indexes.getFirst().codecs();
+                if (!codecs.isTrial()) {
+                    codecs.check(history); // a migration may have had the lock
+                }
                 registerAndBuild(indexes);
             } finally {
                 building.unlock();
@@ -396,7 +436,10 @@ final class BucketIndexes {
         for (Declared declared : indexes) {
             Live live = layout.find(declared.name());
             IndexRow row = rows.get(declared.name());
-            if (live != null && live.row().id() == declared.trustedId) {
+            if (live != null
+                    && live.declared().equals(declared)
+                    && live.row().id() == declared.trustedId
+                    && declared.isStampOf(live.row())) {
                 continue;
             }
             if (row == null || !declared.matches(row)) {

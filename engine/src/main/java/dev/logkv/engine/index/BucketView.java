@@ -464,8 +464,9 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public BucketView<K, V> in(Transaction other) {
-        bucket.checkSequence(bucket.host().sequence(requireNonNull(other)));
-        return new BucketView<>(this, null, other, expiry, durability);
+        var view = new BucketView<>(this, null, requireNonNull(other), expiry, durability);
+        bucket.checkMigrated(view, bucket.host().sequence(other));
+        return view;
     }
 
     @Override
@@ -477,8 +478,9 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public BucketView<K, V> in(Snapshot other) {
-        bucket.checkSequence(other.sequence());
-        return new BucketView<>(this, other, null, expiry, durability);
+        var view = new BucketView<>(this, requireNonNull(other), null, expiry, durability);
+        bucket.checkMigrated(view, other.sequence());
+        return view;
     }
 
     @Override
@@ -514,10 +516,10 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                 || !run.store().equals(bucket.host().db().storeId())) {
             return codecs;
         }
-        if (converting == null) {
+        if (converting == null || sequence <= run.earlier()) {
             throw new IllegalStateException(
-                    "this change precedes migration %s of bucket '%s'; open the bucket with that migration"
-                            .formatted(run.number(), name()));
+                    "this change precedes a migration of bucket '%s'; only the function of the last one can convert it, so restart the feed from a snapshot"
+                            .formatted(name()));
         }
         return converting;
     }

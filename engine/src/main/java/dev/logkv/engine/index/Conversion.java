@@ -8,6 +8,7 @@ import dev.logkv.Migration;
 import dev.logkv.ProgressListener;
 import dev.logkv.Transaction;
 import dev.logkv.engine.typed.Resolution;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a {@link Migration} to the records of a bucket. Thread-safe. */
@@ -19,7 +20,9 @@ final class Conversion<K, V> {
 
     Conversion(RecordCodecs<K, V> target, Migration<V> migration) {
         this.target = target;
-        this.old = new RecordCodecs<>(target.bucket, target.keys, migration.oldCodec(), 0);
+        this.old =
+                new RecordCodecs<>(
+                        target.bucket, target.keys, requireNonNull(migration.oldCodec()), 0);
         this.migration = migration;
     }
 
@@ -52,34 +55,37 @@ final class Conversion<K, V> {
     }
 
     /**
-     * Rewrites the records. It leaves their index entries, which the {@link #trial} has built or
-     * compared, and which are compared again afterwards.
-     *
-     * @param begun the run to resume, or null to begin one
+     * Returns the history of a bucket in which this migration is about to rewrite the first record.
      */
-    void rewrite(BucketIndexes bucket, History.@Nullable Run begun) {
-        History before = requireNonNull(bucket.history()).with(old.row());
+    History begin(History before, UUID store) {
+        History.Run last = before.run();
+        long earlier = last != null && last.store().equals(store) ? last.sequence() : 0;
+        var run =
+                new History.Run(
+                        target.migration,
+                        migration.number(),
+                        target.row(),
+                        store,
+                        earlier,
+                        0,
+                        new byte[0]);
+        return before.migrating(run, run.next());
+    }
+
+    /**
+     * Rewrites the remaining records. It leaves their index entries, which the {@link #trial} has
+     * built or compared, and which are compared again afterwards.
+     */
+    void rewrite(BucketIndexes bucket, History before) {
         Host host = bucket.host();
-        History.Run run =
-                begun != null
-                        ? begun
-                        : new History.Run(
-                                target.migration,
-                                before.migration(),
-                                target.row(),
-                                host.db().storeId(),
-                                0,
-                                new byte[0]);
-        if (begun == null) {
-            bucket.record(before.migrating(run, run.next())); // refuses the writers
-        }
+        History.Run run = requireNonNull(before.run());
         byte[] start = requireNonNull(run.next());
         History.Run fenced = start.length == 0 ? run.at(host.sequence(null), start) : run;
         var work =
                 new Steps.Work() {
                     @Override
                     public long visit(Transaction transaction, Entry record) {
-                        byte[] value = convert(record.value());
+                        byte[] value = convertStored(record);
                         Upkeep.write(
                                 transaction,
                                 bucket.writable(),
@@ -99,6 +105,21 @@ final class Conversion<K, V> {
             new Steps(bucket, work).run(start, progress(1), () -> {});
         } finally {
             bucket.reload();
+        }
+    }
+
+    private byte[] convertStored(Entry record) {
+        try {
+            return convert(record.value());
+        } catch (RuntimeException e) {
+            throw new IllegalStateException(
+                    "migration %s of bucket '%s' has failed on the record %s after its trial: %s; correct its function, and open the bucket again"
+                            .formatted(
+                                    migration.number(),
+                                    target.bucket,
+                                    target.show(record.key()),
+                                    e),
+                    e);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.lang.invoke.MethodHandles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,42 +17,45 @@ import org.jspecify.annotations.Nullable;
  * docs/format/typed-buckets.md.
  *
  * @param schemas all that may be stored; the last is that of the latest writable open
- * @param retired those that migrations have replaced
  * @param migration the number of the last migration that the bucket has had, or 0
  * @param run the last migration that has begun, or null
  */
-public record History(
-        List<CodecRow> schemas, List<CodecRow> retired, int migration, @Nullable Run run) {
+public record History(List<CodecRow> schemas, int migration, @Nullable Run run) {
 
     /**
      * A run of a migration.
      *
      * @param number the bucket's migration once this is complete
-     * @param previous the bucket's migration before
+     * @param function the number of the migration whose function it applies
      * @param target the schemas that it writes
      * @param store the id of the store in which it began
+     * @param earlier the {@code sequence} of the run before it in that store, or 0
      * @param sequence the last sequence number of that store before it began
      * @param next the first key that it has not rewritten, or null once it is complete
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Run(
             int number,
-            int previous,
+            int function,
             CodecRow target,
             UUID store,
+            long earlier,
             long sequence,
             byte @Nullable [] next) {
 
         Run at(long began, byte @Nullable [] key) {
-            return new Run(number, previous, target, store, began, key);
+            return new Run(number, function, target, store, earlier, began, key);
         }
     }
 
     private static final Codec<History> CODEC =
             Codec.ofRecord(MethodHandles.lookup(), History.class);
 
-    /** The schema of the values in the row of codecs during a migration, which no codec has. */
-    private static final String MIGRATING = "migrating";
+    /**
+     * Stands for the values in the row of codecs once a migration has begun. No codec has this
+     * schema, so release 045537da refuses the bucket.
+     */
+    private static final String MIGRATED = "migrated";
 
     /** Returns the history of a bucket, or null if it was never opened as a typed one. */
     public static @Nullable History read(@Nullable BucketReader types, String bucket) {
@@ -65,13 +67,13 @@ public record History(
         }
         CodecRow row = Rows.CODECS.decode(codecs);
         byte[] stored = rows.getLast();
-        History history = stored == null ? of(row.bare(), 0) : CODEC.decode(stored);
-        // Release 045537da changes only the row of codecs.
-        return stored == null || history.summary().equals(row) ? history : history.with(row.bare());
+        History history = stored == null ? null : CODEC.decode(stored);
+        // Release 045537da leaves the history behind when it changes or drops the bucket.
+        return history != null && history.summary().equals(row) ? history : of(row.bare(), 0);
     }
 
     static History of(CodecRow schema, int migration) {
-        return new History(List.of(schema), List.of(), migration, null);
+        return new History(List.of(schema), migration, null);
     }
 
     /** Adds the puts of this history and of the row of codecs, which typed transactions watch. */
@@ -82,7 +84,7 @@ public record History(
 
     private CodecRow summary() {
         CodecRow plain = current().plain();
-        return isMigrating() ? new CodecRow(plain.keys(), MIGRATING) : plain;
+        return migration > 0 || run != null ? new CodecRow(plain.keys(), MIGRATED) : plain;
     }
 
     CodecRow current() {
@@ -117,16 +119,14 @@ public record History(
         var all = new ArrayList<>(schemas);
         all.removeAll(List.of(schema, schema.bare()));
         all.add(schema);
-        return new History(List.copyOf(all), retired, migration, run);
+        return new History(List.copyOf(all), migration, run);
     }
 
     /** Returns this history with a migration at a key, or after it if the key is null. */
     History migrating(Run begun, byte @Nullable [] next) {
         var at = begun.at(begun.sequence, next);
-        if (next != null) {
-            return new History(schemas, retired, migration, at);
-        }
-        List<CodecRow> all = Stream.concat(retired.stream(), schemas.stream()).distinct().toList();
-        return new History(List.of(at.target), all, at.number, at);
+        return next == null
+                ? new History(List.of(at.target), at.number, at)
+                : new History(schemas, migration, at);
     }
 }

@@ -28,8 +28,7 @@ final class Opening<K, V> {
 
     private final BucketIndexes bucket;
     private final String name;
-    private final KeyCodec<K> keys;
-    private final Codec<V> values;
+    private final RecordCodecs<K, V> codecs;
     private final List<? extends Index<? super V, ?>> indexes;
 
     /** In the order of their numbers. */
@@ -46,30 +45,25 @@ final class Opening<K, V> {
             List<Migration<V>> migrations) {
         this.bucket = bucket;
         this.name = bucket.records().name();
-        this.keys = keys;
-        this.values = values;
         this.indexes = indexes;
         this.migrations =
                 migrations.stream().sorted(Comparator.comparingInt(Migration::number)).toList();
         this.latest = migrations.isEmpty() ? 0 : this.migrations.getLast().number();
+        this.codecs = new RecordCodecs<>(name, keys, values, latest);
     }
 
     BucketView<K, V> open() {
         History history = bucket.history();
-        RecordCodecs<K, V> codecs = codecs(history);
-        if (history == null || isDue(history) || !history.current().equals(codecs.row())) {
+        if (history == null
+                || history.isMigrating()
+                || history.migration() != latest
+                || !history.current().equals(codecs.row())) {
             return bucket.exclusively(this::change);
         }
-        checkRelease(history, codecs.row());
         if (codecs.keySchema.hasFunction() || codecs.valueSchema.hasFunction()) {
             checkRecords(codecs, SAMPLE, true, ProgressListener.NONE);
         }
-        return view(codecs, declare(codecs));
-    }
-
-    private RecordCodecs<K, V> codecs(@Nullable History history) {
-        int had = history == null ? 0 : history.migration();
-        return new RecordCodecs<>(name, keys, values, Math.max(had, latest));
+        return view(declare(codecs));
     }
 
     private boolean isDue(History history) {
@@ -78,14 +72,17 @@ final class Opening<K, V> {
 
     private BucketView<K, V> change() {
         History history = bucket.history();
-        RecordCodecs<K, V> codecs = codecs(history);
         CodecRow row = codecs.row();
+        if (history != null && history.migration() > latest) { // even if its codecs fit
+            throw new IllegalArgumentException(
+                    "bucket '%s' has had migration %s, which this program lacks; pass it, or convert the records back with a later one"
+                            .formatted(name, history.migration()));
+        }
         if (history == null ? latest > 0 && bucket.writable().first() != null : isDue(history)) {
-            migrate(history, codecs);
-            return view(codecs, declare(codecs));
+            migrate(history);
+            return view(declare(codecs));
         }
         if (history != null) {
-            checkRelease(history, row);
             checkSchemas(history, codecs);
         }
         // A read-only store records nothing, and so would read all records at every open.
@@ -99,10 +96,10 @@ final class Opening<K, V> {
         if (history != null && isWritable) {
             bucket.record(history.with(row));
         }
-        return view(codecs, declared);
+        return view(declared);
     }
 
-    private void migrate(@Nullable History history, RecordCodecs<K, V> codecs) {
+    private void migrate(@Nullable History history) {
         History.Run begun = history != null && history.isMigrating() ? history.run() : null;
         if (begun != null && (begun.number() != latest || !begun.target().equals(codecs.row()))) {
             throw new IllegalArgumentException(
@@ -114,34 +111,34 @@ final class Opening<K, V> {
                     "bucket '%s' needs migration %s; first open it in a writable store"
                             .formatted(name, latest));
         }
-        int had = history == null ? 0 : history.migration();
-        var conversion = new Conversion<>(codecs, after(had));
-        if (begun == null) {
-            if (history != null) {
-                checkSchemas(history, conversion.old());
-            }
-            RecordCodecs<K, V> trial = conversion.trial();
-            checkRecords(trial, Range.all(), false, conversion.progress(0));
-            if (history == null) {
-                bucket.record(History.of(conversion.old().row(), 0));
-            }
-            declare(trial);
+        Migration<V> due = after(history == null ? 0 : history.migration());
+        if (due.oldCodec() == null) {
+            throw new IllegalArgumentException(
+                    "bucket '%s' has not had migration %s; first open it with a release that has its function"
+                            .formatted(name, due.number()));
         }
-        conversion.rewrite(bucket, begun);
+        var conversion = new Conversion<>(codecs, due);
+        History from = history == null ? History.of(conversion.old().row(), 0) : history;
+        if (begun == null) {
+            checkSchemas(from, conversion.old());
+            from = conversion.begin(from, bucket.host().db().storeId());
+            RecordCodecs<K, V> trial = conversion.trial();
+            bucket.tryMigration(
+                    from,
+                    () -> {
+                        checkRecords(trial, Range.all(), false, conversion.progress(0));
+                        if (history == null) {
+                            bucket.record(History.of(conversion.old().row(), 0));
+                        }
+                        declare(trial);
+                    });
+        }
+        conversion.rewrite(bucket, from);
     }
 
     /** Returns the migration of a bucket that has had another one, which is not the latest. */
     private Migration<V> after(int had) {
         return migrations.stream().filter(each -> each.number() > had).findFirst().orElseThrow();
-    }
-
-    /** Refuses a release from before a migration, even if its codecs can read the new records. */
-    private void checkRelease(History history, CodecRow row) {
-        if (latest < history.migration() && (latest > 0 || history.retired().contains(row))) {
-            throw new IllegalArgumentException(
-                    "bucket '%s' has had migration %s, which this program lacks; pass it, or convert the records back with a later one"
-                            .formatted(name, history.migration()));
-        }
     }
 
     private void checkSchemas(History history, RecordCodecs<?, ?> codecs) {
@@ -184,7 +181,7 @@ final class Opening<K, V> {
         try (Cursor cursor = bucket.writable().scan(range)) {
             while ((refusal == null || (mayBeSame && decoded == 0)) && cursor.next()) {
                 try {
-                    byte[] again = keys.encode(keys.decode(cursor.key()));
+                    byte[] again = codecs.keys.encode(codecs.keys.decode(cursor.key()));
                     codecs.decode(cursor.value(), new Resolution());
                     decoded++;
                     if (!Arrays.equals(again, cursor.key())) {
@@ -230,17 +227,17 @@ final class Opening<K, V> {
         return declared;
     }
 
-    private BucketView<K, V> view(RecordCodecs<K, V> codecs, List<Declared> declared) {
+    private BucketView<K, V> view(List<Declared> declared) {
         History history = bucket.history();
         History.Run run = history == null ? null : history.run();
-        boolean isKnown =
-                run != null && migrations.stream().anyMatch(each -> each.number() == run.number());
-        return new BucketView<>(
-                bucket,
-                codecs,
-                declared,
-                run != null && isKnown
-                        ? new Conversion<>(codecs, after(run.previous())).trial()
-                        : null);
+        RecordCodecs<K, V> converting = null;
+        for (Migration<V> migration : migrations) {
+            if (run != null
+                    && migration.number() == run.function()
+                    && migration.oldCodec() != null) {
+                converting = new Conversion<>(codecs, migration).trial();
+            }
+        }
+        return new BucketView<>(bucket, codecs, declared, converting);
     }
 }

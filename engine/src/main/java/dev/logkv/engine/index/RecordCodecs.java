@@ -53,6 +53,11 @@ final class RecordCodecs<K, V> {
         this.isLossless = Schemas.isLossless(values);
     }
 
+    /** Returns whether these codecs convert the records for the trial of a migration. */
+    boolean isTrial() {
+        return migration < 0;
+    }
+
     CodecRow row() {
         return new CodecRow(keySchema.toString(), valueSchema.toString());
     }
@@ -75,7 +80,7 @@ final class RecordCodecs<K, V> {
         }
         if (history.isMigrating() || history.migration() != migration) {
             throw new IllegalStateException(
-                    "bucket '%s' was migrated after this handle was opened; open it again with the new codecs"
+                    "bucket '%s' has had a migration, or is having one, since this handle was opened; open it again with the new codecs"
                             .formatted(bucket));
         }
         if (valueSchema.union(history.values()).hasEarlierPart()) {

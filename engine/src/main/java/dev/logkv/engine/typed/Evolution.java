@@ -38,6 +38,9 @@ public final class Evolution {
     }
 
     private @Nullable String problem(String place, Schema own, Schema stored) {
+        if (!isKey && own.kind().equals(Schema.KEY)) { // its parts have no lengths
+            return new Evolution(true, isRollback).problem(place, own, stored);
+        }
         if (!isKey && WIDENED.contains(own.kind() + " " + stored.kind())) {
             return null;
         }

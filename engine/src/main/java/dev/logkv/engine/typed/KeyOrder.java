@@ -75,19 +75,36 @@ public final class KeyOrder<T> {
     }
 
     /**
-     * Refuses a lower bound above the upper one if a part is reversed, because such a range is a
-     * period with its ends in the wrong places.
+     * Refuses a lower bound above the upper one if they differ in a reversed part, because such a
+     * range is a period with its ends in the wrong places.
      */
     public void checkRange(Bound lower, Bound upper) {
         int at = Arrays.mismatch(lower.bytes, upper.bytes);
         if (at >= 0
                 && at < Math.min(lower.bytes.length, upper.bytes.length)
                 && Byte.compareUnsigned(lower.bytes[at], upper.bytes[at]) > 0
-                && schema.hasReversedPart()) {
+                && isReversedAt(codec, lower.bytes, at)) {
             throw new IllegalArgumentException(
                     "the range is empty, because its start sorts after its end in the order %s; for a reversed part, start at the greater value"
                             .formatted(schema.plain()));
         }
+    }
+
+    /** Returns whether a byte of a key belongs to a part in descending order. */
+    private static boolean isReversedAt(KeyCodec<?> codec, byte[] key, int offset) {
+        if (codec instanceof MappedCodec<?, ?> mapped) {
+            return isReversedAt(mapped.stored(), key, offset);
+        }
+        if (codec instanceof KeyTuple<?> tuple) {
+            int end = 0;
+            for (KeyCodec<?> part : tuple.parts()) {
+                end = KeyPart.end(part, key, end);
+                if (offset < end) {
+                    return Schemas.of(part).hasReversedPart();
+                }
+            }
+        }
+        return Schemas.of(codec).hasReversedPart();
     }
 
     /** Returns the bytes that exactly the keys with these leading components start with. */
@@ -111,9 +128,11 @@ public final class KeyOrder<T> {
         if (last < 0
                 || !(components[last] instanceof String start)
                 || leaves.size() != 1
-                || !leaves.getFirst().kind().equals("string")) {
+                || !leaves.getFirst()
+                        .labeled("")
+                        .equals(Schema.of("string"))) { // a mapping may not keep the start
             throw new IllegalArgumentException(
-                    "startsWith needs a String for a text at the end of its components, but got %s for %s"
+                    "startsWith needs a String for a text that is not mapped at the end of its components, but got %s for %s"
                             .formatted(Arrays.toString(components), schema.plain()));
         }
         Function<String, byte[]> continued =

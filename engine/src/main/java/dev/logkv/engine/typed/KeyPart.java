@@ -42,6 +42,15 @@ final class KeyPart {
         return codec.decode(bytes); // rejects a truncated part
     }
 
+    /** Returns the offset after the part that starts at an offset. The part may be incomplete. */
+    static int end(KeyCodec<?> codec, byte[] key, int start) {
+        int end = start;
+        while (codec.fixedBytes() == 0 && end < key.length && key[end] != END) {
+            end++;
+        }
+        return end + Math.max(1, codec.fixedBytes());
+    }
+
     private static byte[] escaped(byte[] bytes) {
         int length = bytes.length + 1;
         for (byte each : bytes) {

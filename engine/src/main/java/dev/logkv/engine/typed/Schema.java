@@ -161,7 +161,7 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
     }
 
     /** Returns whether any part of a key is in descending order. */
-    public boolean hasReversedPart() {
+    boolean hasReversedPart() {
         return kind.equals(REVERSED) || parts.stream().anyMatch(Schema::hasReversedPart);
     }
 
@@ -174,11 +174,12 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         List<String> labels = parts.stream().map(Schema::label).toList();
         for (int i = 0; i < earlier.parts.size(); i++) {
             Schema part = earlier.parts.get(i);
-            int own = isByName() ? labels.indexOf(part.label) : i;
+            Schema renamed = isByName() ? part(part.label) : null;
+            int own = isByName() ? labels.indexOf(renamed == null ? part.label : renamed.label) : i;
             if (own < 0 || own >= parts.size()) {
                 all.add(part.noted(EARLIER, ""));
             } else {
-                all.set(own, parts.get(own).union(part));
+                all.set(own, all.get(own).union(part));
             }
         }
         return new Schema(label, kind, notes, List.copyOf(all));

@@ -392,7 +392,7 @@ class RecordChangeTest {
         assertThatIllegalStateException().isThrownBy(() -> old.put(3, new Euros(3)));
         assertThatIllegalStateException().isThrownBy(() -> old.query().count());
         assertRefused(Euros.class, "migration 1");
-        assertThat(open(Cents.class).get(1)).isEqualTo(new Cents(150));
+        assertThat(migrate(Migration.completed(1), List.of()).get(1)).isEqualTo(new Cents(150));
     }
 
     @Test
@@ -414,10 +414,15 @@ class RecordChangeTest {
                                             named(Cents.class),
                                             List.of(),
                                             List.of(doubled)));
-            migrate(doubled, List.of());
-            reader.refresh();
+            try (Snapshot before = reader.snapshot()) {
+                migrate(doubled, List.of());
+                reader.refresh();
 
-            assertThatIllegalStateException().isThrownBy(() -> following.get(1));
+                assertThatIllegalStateException().isThrownBy(() -> following.get(1));
+                var current =
+                        reader.bucket("b", KEYS, named(Cents.class), List.of(), List.of(doubled));
+                assertThatIllegalStateException().isThrownBy(() -> current.in(before));
+            }
         }
         assertRefused(Cents.class, "migration 1");
         assertThat(migrate(doubled, List.of()).get(1)).isEqualTo(new Cents(2));
@@ -468,6 +473,96 @@ class RecordChangeTest {
     }
 
     @Test
+    void completedMigration_refusesABucketWithoutIt_andMarksANewOne() {
+        open(Euros.class).put(1, new Euros(1));
+        List<Migration<Cents>> completed = List.of(Migration.completed(1));
+        db.bucket("new", KEYS, named(Cents.class), List.of(), completed).put(1, new Cents(7));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> migrate(completed.getFirst(), List.of()))
+                .withMessageContaining("has not had migration 1");
+        assertThat(db.bucket("new", KEYS, named(Cents.class), List.of(), List.of(TO_CENTS)).get(1))
+                .isEqualTo(new Cents(7));
+    }
+
+    @Test
+    void failedTrial_leavesNothingThatOldHandlesOrTheNextTrialWouldTrust() {
+        Index<Euros, Long> byEuros =
+                Index.of("price", KeyCodec.ofLong(), each -> (long) each.price);
+        List<Index<Cents, ?>> indexes =
+                List.of(
+                        Index.of("price", KeyCodec.ofLong(), Cents::price),
+                        Index.of("unique", KeyCodec.ofLong(), Cents::price).unique());
+        var old = open(Euros.class, List.of(byEuros));
+        old.load(IntStream.range(0, 600).mapToObj(key -> new TypedEntry<>(key, new Euros(key))));
+
+        for (int twin : List.of(599, 1)) { // after the first step of a build, and within it
+            Migration<Cents> clashing =
+                    Migration.of(
+                            1,
+                            named(Euros.class),
+                            each -> new Cents(each.price == twin ? 0 : 100 * (long) each.price));
+            assertThatThrownBy(() -> migrate(clashing, indexes)).isInstanceOf(DuplicateKey.class);
+        }
+        old.put(700, new Euros(700));
+
+        assertThat(old.query(byEuros).from(599L).keys()).containsExactly(599, 700);
+        assertThat(migrate(TO_CENTS, indexes).verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void oldHandle_cannotWriteDuringTheTrial() {
+        var old = open(Euros.class);
+        old.put(1, new Euros(1));
+        ProgressListener writer =
+                (_, _) ->
+                        assertThatIllegalStateException()
+                                .isThrownBy(() -> old.put(0, new Euros(0)));
+
+        assertThat(migrate(TO_CENTS.withProgress(writer), List.of()).query().keys())
+                .containsExactly(1);
+    }
+
+    @Test
+    void bucket_thatRelease045537daHasCreatedAgain_doesNotInheritItsHistory(
+            @TempDir Path directory) {
+        reopen(directory);
+        open(Euros.class).put(1, new Euros(1));
+        migrate(TO_CENTS, List.of());
+        reopen(directory);
+        record Pair(String keys, String values) {}
+        db.bucket("b").put(KEYS.encode(1), named(Euros.class).encode(new Euros(5)));
+        db.bucket(".types")
+                .put(
+                        KeyCodec.ofTuple(KeyCodec.ofString(), KeyCodec.ofString()).prefix("b", ""),
+                        Codec.ofRecord(LOOKUP, Pair.class)
+                                .encode(new Pair("int", "named(price:double)")));
+
+        assertThat(migrate(TO_CENTS, List.of()).get(1)).isEqualTo(new Cents(500));
+    }
+
+    @Test
+    void olderRelease_keepsWhatARenamedComponentHasGained() {
+        record New(@FormerNames("contact") Phone owner) {}
+        record Old(@FormerNames("owner") Mail contact) {}
+        open(New.class).put(1, new New(new Phone("a", "1")));
+        open(Old.class);
+
+        open(Old.class).put(1, new Old(new Mail("b"))); // this handle has decoded nothing
+
+        assertThat(open(New.class).get(1)).isEqualTo(new New(new Phone("b", "1")));
+    }
+
+    @Test
+    void compositeKey_asAValue_isNotWidened() {
+        KeyCodec<String> text = KeyCodec.ofString();
+        db.bucket("b", KEYS, KeyCodec.ofTuple(KEYS, text)).put(1, List.of(7, "alexander"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> db.bucket("b", KEYS, KeyCodec.ofTuple(KeyCodec.ofLong(), text)));
+    }
+
+    @Test
     void migration_interrupted_refusesOtherReleases_andResumes() {
         open(Euros.class)
                 .load(
@@ -510,7 +605,10 @@ class RecordChangeTest {
             assertThat(cents.changes(earlier)).containsExactly(expected);
             assertThat(cents.changes(Objects.requireNonNull(feed.next())))
                     .containsExactly(expected);
-            assertThatIllegalStateException().isThrownBy(() -> open(Cents.class).changes(earlier));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> migrate(Migration.completed(1), List.of()).changes(earlier));
+            var again = migrate(Migration.of(2, named(Cents.class), each -> each), List.of());
+            assertThatIllegalStateException().isThrownBy(() -> again.changes(earlier));
         }
     }
 }

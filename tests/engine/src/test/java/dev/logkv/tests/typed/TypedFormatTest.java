@@ -73,7 +73,13 @@ class TypedFormatTest {
             users.put(3, user("eve"));
             db.bucket("tasks", KeyCodec.ofLong(), codec(Task1.class)).insert(new Task1("OPEN"));
             db.bucket("tasks", KeyCodec.ofLong(), codec(Task2.class), List.of(), List.of(TO_ENUM));
-            var tasks = db.bucket("tasks", KeyCodec.ofLong(), codec(Task3.class));
+            var tasks =
+                    db.bucket(
+                            "tasks",
+                            KeyCodec.ofLong(),
+                            codec(Task3.class),
+                            List.of(),
+                            List.of(Migration.completed(4)));
             tasks.insert(new Task3(State.DONE, 7));
             tasks.delete(tasks.insert(new Task3(State.DONE, 8)));
 
@@ -125,7 +131,15 @@ class TypedFormatTest {
             older.put(2L, new Task2(State.OPEN));
 
             assertThat(older.nextId()).isEqualTo(4);
-            assertThat(db.bucket("tasks", KeyCodec.ofLong(), codec(Task3.class)).query().values())
+            assertThat(
+                            db.bucket(
+                                            "tasks",
+                                            KeyCodec.ofLong(),
+                                            codec(Task3.class),
+                                            List.of(),
+                                            List.of(Migration.completed(4)))
+                                    .query()
+                                    .values())
                     .containsExactly(new Task3(State.OPEN, 0), new Task3(State.OPEN, 7));
         }
     }

@@ -128,6 +128,7 @@ class TypedQueryTest {
                     .isThrownBy(
                             () -> query.through(new Newest("a", end)).from(new Newest("a", start)));
             assertThat(query.fromPrefix("a", end).toPrefix("a", start).count()).isEqualTo(1);
+            assertThat(query.fromPrefix("b").toPrefix("a").count()).isZero();
         }
     }
 
@@ -144,6 +145,8 @@ class TypedQueryTest {
                 }
             }
         }
+        var mapped = queries(KeyCodec.ofString().map(text -> text, (String text) -> text), texts);
+        assertThatIllegalArgumentException().isThrownBy(() -> mapped.getLast().startsWith("a"));
         users.put(1, user("ada"));
         assertThat(users.query(BY_PLACE).startsWith("Os").keys()).containsExactly(1);
         assertThatIllegalArgumentException()
