@@ -113,9 +113,9 @@ public final class Index<V, I> {
     /**
      * Returns this index with a version of its function; the default is 1. A stored index is
      * rebuilt if its version, uniqueness or key codec differs from the declared one. The store
-     * cannot see the code of a custom or {@linkplain KeyCodec#map mapped} codec. It tries that on
-     * the first and last 500 records at each open, so raise the version for a change that may spare
-     * those.
+     * cannot see the code of a record's constructor, or of a custom or {@linkplain KeyCodec#map
+     * mapped} codec. It tries that on the first and last 100 records at each open, so raise the
+     * version for a change that may spare those.
      */
     public Index<V, I> version(int number) {
         return new Index<>(name, codec, function, number, isUnique, isDeferred);

@@ -83,7 +83,8 @@ public final class Migration<V> {
 
     /**
      * Returns this migration with a progress listener. It counts each record twice: when it is
-     * tried, and when it is rewritten. To pause the migration, throw from it.
+     * tried, and when it is rewritten. Work on the indexes follows each half, and is not reported.
+     * To pause the migration, throw from it.
      */
     public Migration<V> withProgress(ProgressListener progress) {
         return new Migration<>(number, oldCodec, function, progress);

@@ -218,6 +218,13 @@ public final class BucketText {
         }
     }
 
+    /** Returns whether the bucket's codecs, if it has any, can read an entry. */
+    public boolean reads(byte[] key, byte[] value) {
+        return keysForOutput() == null
+                || codecs == null
+                || (codecs.keys().reads(key) && codecs.values().reads(value));
+    }
+
     private StoredCodecs.@Nullable Type keysForOutput() {
         try {
             StoredCodecs known = codecs();
@@ -247,13 +254,13 @@ public final class BucketText {
                                     field.bytes, Math.min(field.bytes.length, PROBLEM_CHARS_MAX)),
                             false);
             throw new IllegalArgumentException(
-                    "'%s' does not fit the %s of bucket '%s', %s: %s; for raw bytes, use %s"
+                    "'%s' does not fit the %s of bucket '%s': %s. They are %s; for raw bytes, use %s"
                             .formatted(
                                     Excerpt.of(text),
                                     isKey ? "keys" : "values",
                                     bucket,
-                                    type,
                                     Excerpt.of(String.valueOf(e.getMessage()), PROBLEM_CHARS_MAX),
+                                    type,
                                     rawForm),
                     e);
         }

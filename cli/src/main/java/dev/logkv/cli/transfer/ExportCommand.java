@@ -329,7 +329,7 @@ public final class ExportCommand implements Callable<Integer> {
                         return true;
                     } catch (IllegalArgumentException e) {
                         throw CommandFailure.unusable(
-                                "the value of '%s' is not a table row: %s; use --format jsonl"
+                                "the value of '%s' is not a table row: %s; use --format jsonl, or for a typed bucket --json"
                                         .formatted(hex.show(cursor.key()), e.getMessage()));
                     }
                 });

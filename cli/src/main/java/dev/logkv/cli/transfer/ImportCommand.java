@@ -277,6 +277,15 @@ public final class ImportCommand implements Callable<Integer> {
             ImportReport report)
             throws IOException {
         file.content().records().convertWith(text, json.isSet());
+        importer.onFirst(
+                (key, value) -> {
+                    if (!text.reads(key, value)) {
+                        context.streams()
+                                .say(
+                                        file.name()
+                                                + ": its raw bytes do not fit the codecs of the bucket, whose program will not be able to read them; they are stored anyway");
+                    }
+                });
         try {
             importer.run(
                     file.content().records(),

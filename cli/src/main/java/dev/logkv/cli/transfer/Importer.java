@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.zip.ZipException;
@@ -44,6 +45,9 @@ final class Importer {
     private long skipped;
     private @Nullable String firstProblem;
 
+    /** Receives the first key and value of the current file; null once it has. */
+    private @Nullable BiConsumer<byte[], byte[]> onFirst;
+
     /**
      * Creates an importer.
      *
@@ -65,6 +69,11 @@ final class Importer {
         this.skipsBad = skipsBad;
         this.guard = guards == null ? null : guards.apply(keys);
         this.onStored = onStored;
+    }
+
+    /** Sets the listener for the next record. */
+    void onFirst(BiConsumer<byte[], byte[]> listener) {
+        onFirst = listener;
     }
 
     /**
@@ -118,6 +127,10 @@ final class Importer {
             }
         }
         byte[] key = checked(records, records.key());
+        if (onFirst != null) {
+            onFirst.accept(key, value);
+            onFirst = null;
+        }
         key = guard == null ? key : guard.keyFor(records::place, key);
         if (key == null) {
             leftOut++;

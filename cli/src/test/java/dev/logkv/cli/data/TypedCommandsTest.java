@@ -284,6 +284,40 @@ class TypedCommandsTest {
     }
 
     @Test
+    void import_ofRawBytesOfAnotherType_warns() {
+        byte[] csv = "key_hex,value_hex\n61,62\n".getBytes(UTF_8);
+
+        Cli.Result result =
+                Cli.runWithInput(csv, "import", store, "-", "--format", "csv", "-b", "ints");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.err()).contains("do not fit the codecs");
+    }
+
+    @Test
+    void import_ofSpreadsheetCells_takesCapitalsAndEmptyCells() {
+        record Row(String id, boolean vip, DayOfWeek day) {}
+        try (LogKV db = LogKV.open(store)) {
+            db.bucket("rows", KeyCodec.ofString(), Codec.ofNamedRecord(LOOKUP, Row.class));
+        }
+
+        Cli.runWithInput(
+                "id,vip,day\na,TRUE,\n".getBytes(UTF_8),
+                "import",
+                store,
+                "-",
+                "--format",
+                "csv",
+                "--key",
+                "id",
+                "-b",
+                "rows");
+
+        assertThat(ok("rows", "get", "a", "--json"))
+                .isEqualTo("{\"id\":\"a\",\"vip\":true,\"day\":null}\n");
+    }
+
+    @Test
     void rawExports_importBackByteForByte(@TempDir Path copy) {
         ok("counts", "put", "a", 7);
         ok("ints", "put", "--hex", hex("1234"), hex("abcd"));

@@ -346,8 +346,7 @@ final class BucketIndexes {
                         && row.hasToken(host.token())
                         && declared.isStampOf(row)
                         && !declared.codecs().isTrial() // another function may have built it
-                        && (!declared.hasFunction()
-                                || IndexCheck.agreesAtEnds(this, new Live(declared, row)));
+                        && IndexCheck.agreesAtEnds(this, new Live(declared, row));
         if (isTrusted) {
             declared.trustedId = row.id();
         }

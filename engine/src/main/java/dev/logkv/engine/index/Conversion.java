@@ -3,9 +3,11 @@ package dev.logkv.engine.index;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Codec;
+import dev.logkv.Cursor;
 import dev.logkv.Entry;
 import dev.logkv.Migration;
 import dev.logkv.ProgressListener;
+import dev.logkv.Range;
 import dev.logkv.Transaction;
 import dev.logkv.engine.typed.Resolution;
 import java.util.UUID;
@@ -49,9 +51,32 @@ final class Conversion<K, V> {
         return target.values.encode(migration.apply(value));
     }
 
-    /** Returns the listener for the first or the second half of the work: 0 or 1. */
-    ProgressListener progress(int half) {
-        return (done, total) -> migration.listener().progress(half * total + done, 2 * total);
+    /**
+     * Returns the listener for a pass over the records. It counts them, since the passes only
+     * estimate.
+     *
+     * @param half 0 for the trial, and 1 for the rewrite
+     */
+    ProgressListener progress(BucketIndexes bucket, int half, byte[] start) {
+        long before = count(bucket, Range.to(start));
+        long all = before + count(bucket, Range.from(start));
+        long[] first = {-1};
+        return (done, total) -> {
+            first[0] = first[0] < 0 ? done : first[0];
+            long passed =
+                    half == 1 && done == total ? all : Math.min(all, before + done - first[0]);
+            migration.listener().progress(half * all + passed, 2 * all);
+        };
+    }
+
+    private static long count(BucketIndexes bucket, Range range) {
+        long count = 0;
+        try (Cursor cursor = bucket.records().scan(range)) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
     }
 
     /**
@@ -102,7 +127,7 @@ final class Conversion<K, V> {
                     }
                 };
         try {
-            new Steps(bucket, work).run(start, progress(1), () -> {});
+            new Steps(bucket, work).run(start, progress(bucket, 1, start), () -> {});
         } finally {
             bucket.reload();
         }

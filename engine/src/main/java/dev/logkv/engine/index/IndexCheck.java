@@ -35,7 +35,7 @@ final class IndexCheck {
     }
 
     /** The number of records at each end of a bucket that {@link #agreesAtEnds} tries. */
-    private static final int SAMPLE = 500;
+    private static final int SAMPLE = 100;
 
     /** A description of each index that is wrong, by its name. */
     final Map<String, String> problems = new LinkedHashMap<>();
@@ -43,28 +43,22 @@ final class IndexCheck {
     /** A warning about the first record that cannot be decoded and so needs no entries, or null. */
     @Nullable String omitted;
 
-    /** Returns whether the first and last records that an index covers have their entries. */
+    /**
+     * Returns whether the first and last records that an index covers have their entries. This
+     * notices changed code that no schema shows: a codec's function, or a constructor that alters
+     * what it gets.
+     */
     static boolean agreesAtEnds(BucketIndexes bucket, Live live) {
-        Declared declared = live.declared();
         Range ends = Range.to(live.row().next()).limit(SAMPLE);
         try (Snapshot snapshot = bucket.host().db().snapshot()) {
-            BucketReader entries = snapshot.reader(bucket.storedEntries());
             for (Range range : List.of(ends, ends.reversed())) {
                 try (Cursor records = snapshot.scan(bucket.records(), range)) {
                     while (records.next()) {
-                        byte[] key = records.key();
-                        var value = new Upkeep.Value(key, records.value());
-                        if (value.problem(List.of(live)) == null
-                                && !value.termsOfRecord(declared).stream()
-                                        .map(
-                                                term ->
-                                                        entries.get(
-                                                                declared.entryKey(
-                                                                        live.prefix(), term, key)))
-                                        .allMatch(
-                                                found ->
-                                                        Arrays.equals(
-                                                                found, declared.entryValue(key)))) {
+                        if (!agrees(
+                                live,
+                                records.key(),
+                                records.value(),
+                                snapshot.reader(bucket.storedEntries()))) {
                             return false;
                         }
                     }
@@ -72,6 +66,18 @@ final class IndexCheck {
             }
         }
         return true;
+    }
+
+    private static boolean agrees(Live live, byte[] key, byte[] stored, BucketReader entries) {
+        Declared declared = live.declared();
+        var value = new Upkeep.Value(key, stored);
+        if (value.problem(List.of(live)) != null
+                || (!declared.hasFunction() && declared.codecs().isUnaltered(key, stored))) {
+            return true;
+        }
+        return value.termsOfRecord(declared).stream()
+                .map(term -> entries.get(declared.entryKey(live.prefix(), term, key)))
+                .allMatch(found -> Arrays.equals(found, declared.entryValue(key)));
     }
 
     /** Compares indexes in a snapshot. */

@@ -26,6 +26,9 @@ final class Opening<K, V> {
     /** The records that are decoded where all would be too many for every open. */
     private static final Range SAMPLE = Range.all().limit(16);
 
+    /** A check of this many records delays a start noticeably. */
+    private static final long ANNOUNCED_RECORDS = 100_000;
+
     private final BucketIndexes bucket;
     private final String name;
     private final RecordCodecs<K, V> codecs;
@@ -126,7 +129,11 @@ final class Opening<K, V> {
             bucket.tryMigration(
                     from,
                     () -> {
-                        checkRecords(trial, Range.all(), false, conversion.progress(0));
+                        checkRecords(
+                                trial,
+                                Range.all(),
+                                false,
+                                conversion.progress(bucket, 0, new byte[0]));
                         if (history == null) {
                             bucket.record(History.of(conversion.old().row(), 0));
                         }
@@ -176,6 +183,12 @@ final class Opening<K, V> {
     private void checkRecords(
             RecordCodecs<K, V> codecs, Range range, boolean mayBeSame, ProgressListener progress) {
         long total = range.equals(SAMPLE) ? 0 : bucket.records().estimateCount(range);
+        if (total >= ANNOUNCED_RECORDS && !codecs.isTrial()) {
+            bucket.host()
+                    .warn(
+                            "the codecs of bucket '%s' are new; checking its records and indexes, which may take a while"
+                                    .formatted(name));
+        }
         long decoded = 0;
         IllegalArgumentException refusal = null;
         try (Cursor cursor = bucket.writable().scan(range)) {
@@ -209,8 +222,9 @@ final class Opening<K, V> {
     private IllegalArgumentException refusal(
             RecordCodecs<K, V> codecs, byte[] key, boolean isFirst, RuntimeException cause) {
         return new IllegalArgumentException(
-                "cannot read %s record %s of bucket '%s': %s. Change the program so that it reads this record, by its codecs or by a Migration, or else replace or delete the record"
+                "cannot %s %s record %s of bucket '%s': %s. Change the program so that it reads this record, by its codecs or by a Migration, or else replace or delete the record"
                         .formatted(
+                                codecs.isTrial() ? "migrate" : "read",
                                 isFirst ? "the first" : "the",
                                 codecs.show(key),
                                 name,

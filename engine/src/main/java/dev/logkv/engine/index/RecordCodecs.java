@@ -137,6 +137,15 @@ final class RecordCodecs<K, V> {
         return value;
     }
 
+    /** Returns whether a record decodes to a value that has the same encoding. */
+    boolean isUnaltered(byte[] key, byte[] stored) {
+        try {
+            return Arrays.equals(values.encode(decode(key, stored.clone())), stored);
+        } catch (RuntimeException e) {
+            return false; // a program that only reads may have a codec that cannot encode
+        }
+    }
+
     /** Returns a new value with the components of the stored one that these codecs lack. */
     byte[] keep(byte[] key, byte[] stored, byte[] next) {
         var resolution = new Resolution();

@@ -113,12 +113,15 @@ public final class TypedBuckets {
         return host.unguarded(bucket);
     }
 
-    /** Revokes the tokens of a bucket's indexes, before a write bypasses them. */
-    public void revoke(String name) {
+    /**
+     * Revokes the tokens of a bucket's indexes, before a write bypasses them. Returns whether any
+     * had one.
+     */
+    public boolean revoke(String name) {
         Bucket stored = host.db().findBucket(TYPES);
         long token = stored == null ? Host.NO_TOKEN : host.token();
         if (stored == null || token == Host.NO_TOKEN) {
-            return;
+            return false;
         }
         Bucket rows = host.unguarded(stored);
         Map<List<Object>, IndexRow> trusted = Rows.indexes(rows, name);
@@ -133,6 +136,7 @@ public final class TypedBuckets {
                                             Rows.KEYS.encode(names),
                                             Rows.INDEXES.encode(row.withToken(Host.NO_TOKEN))));
                 });
+        return !trusted.isEmpty();
     }
 
     /** Rebuilds a bucket's indexes, after a write of bytes has raced with their declaration. */

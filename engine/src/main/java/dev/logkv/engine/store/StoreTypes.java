@@ -49,7 +49,15 @@ final class StoreTypes implements Host {
         if (TypedBuckets.isInternal(bucket)) {
             deleteToken(); // the write may store a row that has it
         } else {
-            CacheOnly.suspend(() -> buckets.revoke(bucket));
+            CacheOnly.suspend(
+                    () -> {
+                        if (buckets.revoke(bucket)) {
+                            parts.events()
+                                    .warn(
+                                            "a write to '%s' bypasses its indexes. Its program rebuilds them at its next start, which fails if the write violates one",
+                                            bucket);
+                        }
+                    });
         }
     }
 

@@ -27,8 +27,8 @@ public final class Resolution {
 
     private boolean hasUnknown;
 
-    /** Whether an unknown component is not null, so that its loss would matter. */
-    private boolean hasUnknownValue;
+    /** An unknown component that is not null, so that its loss would matter; or null. */
+    private @Nullable String unknownValue;
 
     /** Returns whether {@link #known} has left out a component. */
     public boolean hasUnknown() {
@@ -52,7 +52,7 @@ public final class Resolution {
         }
         List<byte @Nullable []> parts = isRecord ? byPosition(stored) : split(stored, 0);
         while (isRecord && parts.size() > frames.size()) {
-            leaveOut(parts.removeLast());
+            leaveOut("number " + parts.size(), parts.removeLast());
         }
         for (int i = 0; i < parts.size(); i++) {
             parts.set(i, known(frames.get(i % frames.size()), parts.get(i)));
@@ -64,9 +64,9 @@ public final class Resolution {
         return stored == null ? null : known(frame.codec(), stored);
     }
 
-    private void leaveOut(byte @Nullable [] value) {
+    private void leaveOut(String name, byte @Nullable [] value) {
         hasUnknown = true;
-        hasUnknownValue |= value != null;
+        unknownValue = value == null ? unknownValue : name;
     }
 
     private byte[] knownByName(NamedRecordCodec<?> record, byte[] stored) {
@@ -76,7 +76,7 @@ public final class Resolution {
         for (Named part : all) {
             Integer index = record.find(part.name);
             if (index == null) {
-                leaveOut(part.value);
+                leaveOut("'" + part.name + "'", part.value);
             } else if (index != NamedRecordCodec.REMOVED) {
                 declared++;
                 String tag = record.tag(index);
@@ -179,7 +179,7 @@ public final class Resolution {
         List<byte @Nullable []> old = split(stored, 0);
         Map<@Nullable ByteBuffer, List<Integer>> unmatched = new HashMap<>();
         var withUnknown = new BitSet();
-        var atRisk = new BitSet();
+        var atRisk = new HashMap<Integer, String>();
         for (int at = 0; at + width <= old.size(); at += width) {
             var resolution = new Resolution();
             byte[] known = resolution.known(first, old.get(at));
@@ -189,7 +189,9 @@ public final class Resolution {
                             : ByteBuffer.wrap(first.codec().encode(first.codec().decode(known)));
             unmatched.computeIfAbsent(seen, absent -> new ArrayList<>()).add(at);
             withUnknown.set(at, resolution.hasUnknown);
-            atRisk.set(at, resolution.hasUnknownValue);
+            if (resolution.unknownValue != null) {
+                atRisk.put(at, resolution.unknownValue);
+            }
         }
         List<byte @Nullable []> parts = split(next, 0);
         var elements = new ArrayList<byte[]>();
@@ -211,13 +213,15 @@ public final class Resolution {
                 if (width > 1) {
                     element.add(keep(frames.getLast(), old.get(from + 1), parts.get(at + 1)));
                 }
-                atRisk.clear(from);
+                atRisk.remove(from);
                 elements.add(join(element));
             }
         }
         if (hasNew && !atRisk.isEmpty()) {
             throw new IllegalStateException(
-                    "an element of a collection has components of a later release, which a change of it would lose; declare them, or remove the element in a write that adds none");
+                    "an element of a collection has the component "
+                            + atRisk.values().iterator().next()
+                            + " of a later release, which a change of it would lose; declare that, or remove the element in a write that adds none");
         }
         if (!isList) {
             elements.sort(Arrays::compareUnsigned);

@@ -193,7 +193,10 @@ public final class SchemaEncoder {
                 });
     }
 
-    private byte[] frame(Schema schema, @Nullable Object tree, boolean isQuoteChecked) {
+    private byte[] frame(Schema schema, @Nullable Object given, boolean isQuoteChecked) {
+        boolean isText =
+                schema.constants().isEmpty() && List.of("string", "bytes").contains(schema.kind());
+        Object tree = !checksQuotes && !isText && "".equals(given) ? null : given; // an empty cell
         var target = new ByteArrayOutputStream();
         try {
             check(tree != null || !schema.isRequired(), "must not be null");

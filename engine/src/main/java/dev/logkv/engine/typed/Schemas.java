@@ -17,8 +17,10 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link Schema} of a codec. */
@@ -63,6 +65,9 @@ public final class Schemas {
                     new Scalar("locale", TextCodec.LOCALE, TextCodec.LOCALE::parse),
                     new Scalar("uri", TextCodec.URIS, TextCodec.URIS::parse));
 
+    private static final Map<String, Scalar> BY_KIND =
+            SCALARS.stream().collect(Collectors.toUnmodifiableMap(Scalar::kind, each -> each));
+
     /** The codecs that enclose the one being described, innermost first. */
     private final List<Codec<?>> enclosing = new ArrayList<>();
 
@@ -86,7 +91,7 @@ public final class Schemas {
 
     /** Returns the scalar of a kind, or null. */
     static @Nullable Scalar scalar(String kind) {
-        return SCALARS.stream().filter(each -> each.kind.equals(kind)).findFirst().orElse(null);
+        return BY_KIND.get(kind);
     }
 
     private Schema describe(Codec<?> codec) {
@@ -171,10 +176,11 @@ public final class Schemas {
     }
 
     private static Boolean parseBoolean(String text) {
-        if (!text.equals("true") && !text.equals("false")) {
+        if (!text.equalsIgnoreCase("true")
+                && !text.equalsIgnoreCase("false")) { // spreadsheets write TRUE
             throw new IllegalArgumentException("must be true or false");
         }
-        return text.equals("true");
+        return text.equalsIgnoreCase("true");
     }
 
     private static Character parseChar(String text) {

@@ -252,7 +252,7 @@ class RecordChangeTest {
                                 older.compute(
                                         1,
                                         old -> new Old(List.of(new Mail("y")), old.set, old.map)))
-                .withMessageContainingAll("record '1'", "later release");
+                .withMessageContainingAll("record '1'", "'phone'", "later release");
         assertThat(newer.get(1)).isEqualTo(expected);
     }
 
@@ -320,6 +320,22 @@ class RecordChangeTest {
                 throw new IllegalArgumentException("not an address");
             }
         }
+    }
+
+    record Team(@Nullable String name) {
+        Team {
+            name = name == null && IS_STRICT.get() ? "none" : name;
+        }
+    }
+
+    @Test
+    void index_ofAComponentThatTheConstructorNowFills_isRebuilt() {
+        Index<Team, String> index = Index.of("name", KeyCodec.ofString(), Team::name);
+        IS_STRICT.set(false);
+        open(Team.class, List.of(index)).put(1, new Team(null));
+        IS_STRICT.set(true);
+
+        assertThat(open(Team.class, List.of(index)).query(index).keys()).containsExactly(1);
     }
 
     @Test

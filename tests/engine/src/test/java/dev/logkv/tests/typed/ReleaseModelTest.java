@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 }) // run sets the fields; reflection reads records
 class ReleaseModelTest {
 
-    private static final int STEPS = Effort.of(120, 1500);
+    private static final int STEPS = Effort.of(100, 1500);
 
     private static final Instant EXPIRY = Instant.parse("3000-01-01T00:00:00Z");
 
@@ -74,7 +74,7 @@ class ReleaseModelTest {
 
     record Box(int width) {}
 
-    record DeepBox(long width, long depth) {}
+    record DeepBox(int width, long depth) {}
 
     record Base(String name, int count, Few state, Box box) {}
 
@@ -126,6 +126,7 @@ class ReleaseModelTest {
     private SimulatedEnvironment environment;
     private LogKV db;
     private boolean isNamed;
+    private boolean hasResumed;
     private Class<? extends Record> release;
     private List<Migration<Record>> migrations;
     private Index<Record, String> byName;
@@ -146,6 +147,7 @@ class ReleaseModelTest {
         random = new SplittableRandom(seed);
         for (boolean named : List.of(true, false)) {
             isNamed = named;
+            hasResumed = false;
             Options options =
                     Users.small()
                             .segmentBytes(64 << 10)
@@ -174,7 +176,7 @@ class ReleaseModelTest {
             }
             case 1 -> migrate();
             case 2, 3, 4, 5, 6, 7, 8 -> deploy();
-            default -> write(random.nextInt(12));
+            default -> random.ints(3, 0, 8).forEach(this::write);
         }
     }
 
@@ -190,13 +192,15 @@ class ReleaseModelTest {
     }
 
     private void deploy() {
-        if (random.nextBoolean()) {
+        Class<? extends Record> next = anyRelease();
+        // Without a restart, an index that it omits would stay, with a codec that lacks its
+        // constant.
+        if (random.nextBoolean() || next == Constant.class) {
             db.sync();
             environment.losePower(db, () -> {}, 0, random.nextInt(4));
             db = environment.open();
         }
         Class<? extends Record> running = release;
-        Class<? extends Record> next = anyRelease();
         List<Entry> recorded = entries(".types");
         try {
             open(next, migrations);
@@ -235,7 +239,7 @@ class ReleaseModelTest {
 
     /** Adds 1 to each count, so that a record that is converted twice or not at all is noticed. */
     private void migrate() {
-        if (random.nextInt(3) == 0) { // enough for several steps
+        if (!hasResumed || random.nextInt(6) == 0) { // enough for several steps
             for (int key = 100; key < 700; key++) {
                 write(key);
             }
@@ -261,9 +265,9 @@ class ReleaseModelTest {
                         // it is tried again below
                     }
                 };
-        environment.kill(db, attempt, random.nextInt(30));
+        environment.kill(db, attempt, random.nextInt(hasResumed ? 30 : 3));
         db = environment.open();
-        if (random.nextBoolean()) {
+        if (!hasResumed || random.nextBoolean()) {
             Migration<Record> pausing =
                     next.getFirst()
                             .withProgress(
@@ -276,6 +280,7 @@ class ReleaseModelTest {
                 open(to, List.of(pausing));
             } catch (UnsupportedOperationException paused) {
                 reached.add("resumed");
+                hasResumed = true;
             } catch (IllegalArgumentException refusal) {
                 // it is tried again below
             }
