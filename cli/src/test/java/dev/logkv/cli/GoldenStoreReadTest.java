@@ -8,12 +8,15 @@ import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** The commands that read work on stores of every release. */
+@Tag("slow")
+@Tag("core")
 class GoldenStoreReadTest {
 
     private static final String KEY = "key-107";

@@ -1,7 +1,6 @@
 package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
@@ -65,8 +63,7 @@ final class BucketIndexes {
     /** Shared by the writes that need no transaction, because the layout is empty. */
     private final StampedLock direct = new StampedLock();
 
-    /** The last snapshot in which an untrusted index was right: its sequence number by id. */
-    private final Map<Integer, Long> verifiedAt = new ConcurrentHashMap<>();
+    final IndexTrust trust;
 
     /** Changed only under the monitor. Empty in a read-only store. */
     private volatile Layout layout = new Layout(List.of(), false);
@@ -85,6 +82,7 @@ final class BucketIndexes {
         this.host = store.host();
         this.records = records;
         this.writable = host.unguarded(records);
+        this.trust = new IndexTrust(this, host);
         this.codecsKey = rowKey("");
         if (!host.isForReading()) {
             layout = new Layout(List.of(), !rows().isEmpty());
@@ -285,74 +283,6 @@ final class BucketIndexes {
                 : null;
     }
 
-    /** Returns an index as a view sees it, or null if that has no such index, or a part of it. */
-    @Nullable Live ifBuilt(Declared declared, BucketView<?, ?> view) {
-        Bucket types = host.db().findBucket(TypedBuckets.TYPES);
-        byte[] stored = types == null ? null : view.reader(types).get(rowKey(declared.name()));
-        IndexRow row = stored == null ? null : Rows.INDEXES.decode(stored);
-        return row != null && row.isBuilt() && declared.matches(row)
-                ? new Live(declared, row)
-                : null;
-    }
-
-    /**
-     * Returns an index for a query in a snapshot or a transaction.
-     *
-     * @throws IllegalStateException if it is not built, or is wrong
-     */
-    Live forQuery(Declared declared, BucketView<?, ?> view) {
-        Live live = ifBuilt(declared, view);
-        if (live == null) {
-            throw new IllegalStateException(notBuilt(declared));
-        }
-        int id = live.row().id();
-        boolean hasToken = live.row().hasToken(host.token());
-        Snapshot given = view.snapshot;
-        if (hasToken
-                && (id == declared.trustedId
-                        || (declared.isStampOf(live.row()) && !declared.hasFunction()))) {
-            declared.trustedId =
-                    Math.max(declared.trustedId, id); // a snapshot may have an older one
-            return live;
-        }
-        if (given != null && verifiedAt.getOrDefault(id, -1L) == given.sequence()) {
-            return live;
-        }
-        String problem = declared + " may have missed a write";
-        if (given != null || hasToken) {
-            try (Snapshot own = given == null ? host.db().snapshot() : null) {
-                Snapshot snapshot = requireNonNullElse(given, own);
-                problem = new IndexCheck(this, snapshot, List.of(live)).problems.get(live.name());
-                if (problem == null && hasToken) {
-                    declared.trustedId = Math.max(declared.trustedId, id);
-                } else if (problem == null) {
-                    verifiedAt.put(id, snapshot.sequence());
-                }
-            }
-        }
-        if (problem != null) {
-            throw new IllegalStateException(
-                    problem + "; open the store for writing, and the bucket with this index");
-        }
-        return live;
-    }
-
-    /**
-     * Returns whether a stored index can serve a declaration without being compared, and notes it.
-     */
-    private boolean trust(Declared declared, IndexRow row) {
-        boolean isTrusted =
-                declared.matches(row)
-                        && row.hasToken(host.token())
-                        && declared.isStampOf(row)
-                        && !declared.codecs().isTrial() // another function may have built it
-                        && IndexCheck.agreesAtEnds(this, new Live(declared, row));
-        if (isTrusted) {
-            declared.trustedId = row.id();
-        }
-        return isTrusted;
-    }
-
     String notBuilt(Declared declared) {
         return isDropped
                 ? "bucket '" + records.name() + "' was dropped"
@@ -368,7 +298,7 @@ final class BucketIndexes {
             for (Declared declared : indexes) {
                 byte[] row = types == null ? null : types.get(rowKey(declared.name()));
                 if (row != null) {
-                    trust(declared, Rows.INDEXES.decode(row));
+                    trust.admits(declared, Rows.INDEXES.decode(row));
                 }
             }
         } else if (!replaceFunctions(indexes)) {
@@ -410,7 +340,7 @@ final class BucketIndexes {
         boolean isDone = true;
         for (Declared declared : indexes) {
             Live live = layout.find(declared.name());
-            if (live != null && trust(declared, live.row())) {
+            if (live != null && trust.admits(declared, live.row())) {
                 layout =
                         new Layout(
                                 layout.with(new Live(declared, live.row())),
@@ -443,7 +373,7 @@ final class BucketIndexes {
             }
             if (row == null || !declared.matches(row)) {
                 fresh.add(declared);
-            } else if (trust(declared, row)) {
+            } else if (trust.admits(declared, row)) {
                 publish(layout.with(new Live(declared, row)));
             } else if (row.isBuilt() && (row.hasToken(token) || !declared.index().isDeferred())) {
                 untrusted.add(new Live(declared, row.withToken(token)));

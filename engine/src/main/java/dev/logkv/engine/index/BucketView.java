@@ -113,7 +113,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                     declared + " is not unique; use query(index).equalTo(key)");
         }
         boolean isCurrent = isCurrent();
-        Live live = isCurrent ? bucket.ifTrusted(declared) : bucket.forQuery(declared, this);
+        Live live = isCurrent ? bucket.ifTrusted(declared) : bucket.trust.forQuery(declared, this);
         byte[] term = declared.term(requireNonNull(indexKey));
         if (live != null && declared.fits(term, term)) {
             byte[] key =
@@ -561,7 +561,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public boolean isBuilt(Index<? super V, ?> index) {
         checkWhole("isBuilt");
-        return bucket.ifBuilt(declared(index), this) != null;
+        return bucket.trust.ifBuilt(declared(index), this) != null;
     }
 
     @Override
@@ -571,7 +571,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         var built = new ArrayList<Live>();
         try (Snapshot at = bucket.host().db().snapshot()) {
             for (Declared declared : indexes) {
-                Live live = bucket.ifBuilt(declared, in(at));
+                Live live = bucket.trust.ifBuilt(declared, in(at));
                 if (live == null) {
                     problems.add(bucket.notBuilt(declared));
                 } else {

@@ -51,6 +51,9 @@ final class Declared {
     /** The id of the last stored index that was found to be right for this declaration. */
     volatile int trustedId;
 
+    /** Whether a stored index lacked an entry, although it was built with the same schemas. */
+    volatile boolean hasDisagreed;
+
     @SuppressWarnings("unchecked") // the function receives only values of these codecs
     <V> Declared(RecordCodecs<?, V> codecs, Index<? super V, ?> index) {
         this.codecs = codecs;

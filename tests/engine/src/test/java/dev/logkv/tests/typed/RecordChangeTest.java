@@ -329,12 +329,17 @@ class RecordChangeTest {
     }
 
     @Test
-    void index_ofAComponentThatTheConstructorNowFills_isRebuilt() {
+    void index_ofAComponentThatTheConstructorNowFills_isRebuilt(@TempDir Path directory) {
+        reopen(directory);
         Index<Team, String> index = Index.of("name", KeyCodec.ofString(), Team::name);
         IS_STRICT.set(false);
         open(Team.class, List.of(index)).put(1, new Team(null));
         IS_STRICT.set(true);
 
+        try (LogKV reader = LogKV.openReadOnly(directory)) {
+            var stale = reader.bucket("b", KEYS, named(Team.class), List.of(index));
+            assertThatIllegalStateException().isThrownBy(() -> stale.query(index).count());
+        }
         assertThat(open(Team.class, List.of(index)).query(index).keys()).containsExactly(1);
     }
 
