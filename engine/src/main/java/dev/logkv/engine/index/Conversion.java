@@ -44,9 +44,8 @@ final class Conversion<K, V> {
         var resolution = new Resolution();
         Object value = old.decode(stored, resolution);
         if (resolution.hasUnknown()) {
-            value =
-                    old.values.decode(
-                            stored); // the function would lose it, so let the codec name it
+            // The function would lose the unknown component, so let the codec name it.
+            value = old.values.decode(stored);
         }
         return target.values.encode(migration.apply(value));
     }

@@ -9,7 +9,6 @@ import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.index.Rows.IndexRow;
 import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Schema;
-import dev.logkv.engine.typed.Schemas;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,7 +40,6 @@ final class Declared {
     private final @Nullable TupleCodec<List<Object>> single;
 
     private final KeyOrder<Object> order;
-    private final Schema schema;
 
     /** The start of {@link IndexRow#keys}, and the whole. */
     private final String plain;
@@ -61,7 +59,7 @@ final class Declared {
         this.single = index.codec() instanceof TupleCodec ? null : KeyCodec.ofTuple(index.codec());
         KeyCodec<?> terms = single == null ? index.codec() : single;
         this.order = new KeyOrder<>((KeyCodec<Object>) terms);
-        this.schema = Schemas.of(terms);
+        Schema schema = order.schema();
         this.plain = schema.plain().toString();
         this.stamp = plain + "#" + codecs.fingerprint(schema);
     }
@@ -89,7 +87,7 @@ final class Declared {
 
     /** Returns whether the key codec has code of the program, which may have changed unnoticed. */
     boolean hasFunction() {
-        return schema.hasFunction();
+        return order.schema().hasFunction();
     }
 
     /** Returns whether a stored index was built or compared with the same codecs. */

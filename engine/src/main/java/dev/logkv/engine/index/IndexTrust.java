@@ -52,9 +52,7 @@ final class IndexTrust {
         int id = live.row().id();
         boolean hasToken = live.row().hasToken(host.token());
         Snapshot given = view.snapshot;
-        boolean isSameCode =
-                declared.isStampOf(live.row()) && !declared.hasFunction() && !declared.hasDisagreed;
-        if (hasToken && (id == declared.trustedId || isSameCode)) {
+        if (hasToken && (id == declared.trustedId || isSameCode(declared, live.row()))) {
             declared.trustedId = Math.max(declared.trustedId, id); // a snapshot's may be older
             return live;
         }
@@ -78,6 +76,10 @@ final class IndexTrust {
                     problem + "; open the store for writing, and the bucket with this index");
         }
         return live;
+    }
+
+    private static boolean isSameCode(Declared declared, IndexRow row) {
+        return declared.isStampOf(row) && !declared.hasFunction() && !declared.hasDisagreed;
     }
 
     /**

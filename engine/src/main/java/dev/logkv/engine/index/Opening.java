@@ -114,17 +114,20 @@ final class Opening<K, V> {
                     "bucket '%s' needs migration %s; first open it in a writable store"
                             .formatted(name, latest));
         }
-        Migration<V> due = after(history == null ? 0 : history.migration());
+        int had = history == null ? 0 : history.migration();
+        Migration<V> due =
+                migrations.stream().filter(each -> each.number() > had).findFirst().orElseThrow();
         if (due.oldCodec() == null) {
             throw new IllegalArgumentException(
                     "bucket '%s' has not had migration %s; first open it with a release that has its function"
                             .formatted(name, due.number()));
         }
         var conversion = new Conversion<>(codecs, due);
-        History from = history == null ? History.of(conversion.old().row(), 0) : history;
+        History before = history == null ? History.of(conversion.old().row(), 0) : history;
+        History from = before;
         if (begun == null) {
-            checkSchemas(from, conversion.old());
-            from = conversion.begin(from, bucket.host().db().storeId());
+            checkSchemas(before, conversion.old());
+            from = conversion.begin(before, bucket.host().db().storeId());
             RecordCodecs<K, V> trial = conversion.trial();
             bucket.tryMigration(
                     from,
@@ -135,7 +138,7 @@ final class Opening<K, V> {
                                 false,
                                 conversion.progress(bucket, 0, new byte[0]));
                         if (history == null) {
-                            bucket.record(History.of(conversion.old().row(), 0));
+                            bucket.record(before);
                         }
                         declare(trial);
                     });
@@ -143,17 +146,12 @@ final class Opening<K, V> {
         conversion.rewrite(bucket, from);
     }
 
-    /** Returns the migration of a bucket that has had another one, which is not the latest. */
-    private Migration<V> after(int had) {
-        return migrations.stream().filter(each -> each.number() > had).findFirst().orElseThrow();
-    }
-
     private void checkSchemas(History history, RecordCodecs<?, ?> codecs) {
         String ofKeys = Evolution.ofKeys(codecs.keySchema, history.keys());
         String ofValues =
                 Evolution.ofValues(codecs.valueSchema, history.values(), history.has(codecs.row()));
-        for (CodecRow earlier :
-                history.schemas()) { // the union has only the newest name of a position
+        // The union has only the newest name of a position.
+        for (CodecRow earlier : history.schemas()) {
             if (ofValues == null) {
                 ofValues =
                         Evolution.ofValues(

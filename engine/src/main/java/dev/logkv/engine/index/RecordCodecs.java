@@ -46,9 +46,9 @@ final class RecordCodecs<K, V> {
         this.bucket = bucket;
         this.keys = requireNonNull(keys);
         this.values = requireNonNull(values);
-        this.keySchema = Schemas.of(keys);
-        this.valueSchema = Schemas.of(values);
         this.order = new KeyOrder<>(keys);
+        this.keySchema = order.schema();
+        this.valueSchema = Schemas.of(values);
         this.migration = migration;
         this.isLossless = Schemas.isLossless(values);
     }

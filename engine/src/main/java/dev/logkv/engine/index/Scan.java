@@ -249,7 +249,7 @@ final class Scan<K, V> implements AutoCloseable {
         return index == null ? cursor.key() : hits.get(current).key;
     }
 
-    byte[] encodedValue() {
+    private byte[] encodedValue() {
         return index == null ? cursor.value() : requireNonNull(stored.get(current));
     }
 

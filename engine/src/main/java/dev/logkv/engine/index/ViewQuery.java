@@ -124,9 +124,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
             throw new IllegalArgumentException(
                     "only composite keys have components; use equalTo, startsWith, from, to or through");
         }
-        return components == null
-                ? new Object[1]
-                : components; // Java passes a lone null as the array
+        // Java passes a lone null as the array.
+        return components == null ? new Object[1] : components;
     }
 
     /** Returns the least bytes after all that match a key, or null if there are none. */
@@ -300,7 +299,11 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public long count() {
-        try (Scan<K, V> scan = open(view)) {
+        return countIn(view);
+    }
+
+    private long countIn(BucketView<K, V> where) {
+        try (Scan<K, V> scan = open(where)) {
             return scan.count();
         }
     }
@@ -362,20 +365,22 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                         && conditions.isEmpty()
                         && keys.limit() == Long.MAX_VALUE
                         && (!upkeep.hasIndexes() || (keys.from() == null && keys.to() == null));
+        if (!isRange) {
+            return upkeep.deleteAll(selectedKeys(upkeep));
+        }
+        long count = counts ? countIn(view.in(upkeep.transaction())) : 0;
+        upkeep.deleteRange(keys);
+        return count;
+    }
+
+    private List<byte[]> selectedKeys(Upkeep upkeep) {
         var found = new ArrayList<byte[]>();
-        long count = 0;
-        if (counts || !isRange) {
-            try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
-                count = isRange ? scan.count() : 0;
-                while (!isRange && scan.next()) {
-                    found.add(scan.encodedKey());
-                }
+        try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
+            while (scan.next()) {
+                found.add(scan.encodedKey());
             }
         }
-        if (isRange) {
-            upkeep.deleteRange(keys);
-        }
-        return isRange ? count : upkeep.deleteAll(found);
+        return found;
     }
 
     /**
@@ -391,21 +396,14 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                 while (step.size() < Steps.RECORDS_MAX && (hasMore = scan.next())) {
                     step.add(scan.encodedKey());
                 }
-                count +=
-                        view.update(
-                                view.ignoringExpiry(
-                                        upkeep ->
-                                                upkeep.deleteAll(
-                                                        step.stream()
-                                                                .filter(
-                                                                        each ->
-                                                                                isStillSelected(
-                                                                                        upkeep,
-                                                                                        each))
-                                                                .toList())));
+                count += view.update(view.ignoringExpiry(upkeep -> deleteStep(upkeep, step)));
             }
         }
         return count;
+    }
+
+    private long deleteStep(Upkeep upkeep, List<byte[]> keys) {
+        return upkeep.deleteAll(keys.stream().filter(key -> isStillSelected(upkeep, key)).toList());
     }
 
     private boolean isStillSelected(Upkeep upkeep, byte[] key) {

@@ -5,8 +5,9 @@
  *
  * <p>{@code Opening} opens a bucket and decides about changed codecs, {@code Conversion} runs a
  * migration, {@code BucketView} and {@code ViewQuery} implement the API, {@code Upkeep} writes a
- * record with its index entries, and {@code BucketIndexes} decides which indexes exist and can be
- * trusted. {@code Host} is the little that they need from the store beyond its API.
+ * record with its index entries, {@code BucketIndexes} decides which indexes exist, and {@code
+ * IndexTrust} which can be trusted. {@code Host} is the little that they need from the store beyond
+ * its API.
  */
 @NullMarked
 package dev.logkv.engine.index;

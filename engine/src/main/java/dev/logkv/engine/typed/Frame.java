@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Frame(Codec<Object> codec, boolean isOptional, boolean isPrimitive) {
 
+    /** Reads and writes the content of any frame without decoding it. */
+    static final Frame RAW = of(Scalars.BYTES, false);
+
     @SuppressWarnings("unchecked") // encoding rejects a value of the wrong type
     static Frame of(Codec<?> codec, boolean isOptional) {
         return new Frame((Codec<Object>) codec, isOptional, false);

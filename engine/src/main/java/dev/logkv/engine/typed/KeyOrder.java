@@ -42,6 +42,11 @@ public final class KeyOrder<T> {
                         : List.of();
     }
 
+    /** Returns the schema of the keys. */
+    public Schema schema() {
+        return schema;
+    }
+
     /** Returns the bound at a key. */
     public Bound atKey(T key) {
         return bound(Integer.MAX_VALUE, each -> each.encode(key));
@@ -125,12 +130,11 @@ public final class KeyOrder<T> {
         int last = components.length - 1;
         List<Schema> leaves =
                 parts().skip(Math.max(0, last)).limit(1).flatMap(KeyOrder::leaves).toList();
+        // A mapped text is refused, since the mapping may not keep the start.
         if (last < 0
                 || !(components[last] instanceof String start)
                 || leaves.size() != 1
-                || !leaves.getFirst()
-                        .labeled("")
-                        .equals(Schema.of("string"))) { // a mapping may not keep the start
+                || !leaves.getFirst().labeled("").equals(Schema.of("string"))) {
             throw new IllegalArgumentException(
                     "startsWith needs a String for a text that is not mapped at the end of its components, but got %s for %s"
                             .formatted(Arrays.toString(components), schema.plain()));
@@ -144,8 +148,7 @@ public final class KeyOrder<T> {
                             : Types.encode(codec, (T) (start + next));
                 };
         byte[] one = continued.apply("a");
-        int common = Arrays.mismatch(one, continued.apply("b"));
-        return common < 0 ? one : Arrays.copyOf(one, common);
+        return Arrays.copyOf(one, Arrays.mismatch(one, continued.apply("b")));
     }
 
     private Stream<Schema> parts() {

@@ -36,13 +36,12 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     static final int VERSION = 1;
 
     /** Marker, version and number of components. */
-    static final int HEADER_BYTES = 3;
+    private static final int HEADER_BYTES = 3;
 
     /** The index that marks a removed component. */
     static final int REMOVED = -1;
 
     static final Frame TEXT = Frame.of(Scalars.STRING, false);
-    private static final Frame SKIPPED = Frame.of(Scalars.BYTES, false);
 
     private final RecordShape<T> shape;
     private final List<Frame> frames;
@@ -204,7 +203,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
             int index = isExpected ? order[i] : indexOf(readText(source));
             String tag = isExpected ? tags.get(index) : readText(source);
             if (index == REMOVED) {
-                SKIPPED.read(source);
+                Frame.RAW.read(source);
             } else if (isStored[index]) {
                 throw Malformed.bytes(shape.place(index) + " once, under one of its names", bytes);
             } else {

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Resolution {
 
-    private static final Frame RAW = Frame.of(Scalars.BYTES, false);
-
     private boolean hasUnknown;
 
     /** An unknown component that is not null, so that its loss would matter; or null. */
@@ -251,7 +249,10 @@ public final class Resolution {
         for (int left = NamedRecordCodec.readHeader(source); left > 0; left--) {
             String name = NamedRecordCodec.readText(source);
             parts.add(
-                    new Named(name, NamedRecordCodec.readText(source), (byte[]) RAW.read(source)));
+                    new Named(
+                            name,
+                            NamedRecordCodec.readText(source),
+                            (byte[]) Frame.RAW.read(source)));
         }
         if (source.hasRemaining()) {
             throw Malformed.bytes("nothing after the last component", bytes);
@@ -281,7 +282,7 @@ public final class Resolution {
         ByteBuffer source = ByteBuffer.wrap(bytes).position(from);
         List<byte @Nullable []> frames = new ArrayList<>();
         while (source.hasRemaining()) {
-            frames.add((byte[]) RAW.read(source));
+            frames.add((byte[]) Frame.RAW.read(source));
         }
         return frames;
     }
@@ -289,7 +290,7 @@ public final class Resolution {
     private static byte[] join(List<byte @Nullable []> frames, int... header) {
         var target = new ByteArrayOutputStream();
         Arrays.stream(header).forEach(target::write);
-        frames.forEach(frame -> RAW.write(frame, target));
+        frames.forEach(frame -> Frame.RAW.write(frame, target));
         return target.toByteArray();
     }
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,12 +144,6 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
     /** Returns whether this describes keys with components. */
     public boolean isCompositeKey() {
         return kind.equals(REVERSED) ? parts.getFirst().isCompositeKey() : kind.equals(KEY);
-    }
-
-    /** Returns all labels, in the order of the stored form. */
-    public Stream<String> labels() {
-        Stream<String> inner = parts.stream().flatMap(Schema::labels);
-        return label.isEmpty() ? inner : Stream.concat(Stream.of(label), inner);
     }
 
     /** Returns whether a function of the program takes part in the encoding. */

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaCodec {
 
-    static final Frame BYTES = Frame.of(Scalars.BYTES, false);
-
     /** The schemas that enclose the one being decoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
 
@@ -156,7 +154,7 @@ public final class SchemaCodec {
             String tag = NamedRecordCodec.readText(source);
             String declared = part.tag();
             if (part.kind().equals(Schema.REMOVED)) {
-                BYTES.read(source);
+                Frame.RAW.read(source);
             } else if (declared != null && !TypeTags.reads(declared, tag)) {
                 throw new IllegalArgumentException(
                         "%s is stored as %s, but declared as %s"

@@ -200,8 +200,7 @@ public final class SchemaEncoder {
         var target = new ByteArrayOutputStream();
         try {
             check(tree != null || !schema.isRequired(), "must not be null");
-            SchemaCodec.BYTES.write(
-                    tree == null ? null : write(schema, tree, isQuoteChecked), target);
+            Frame.RAW.write(tree == null ? null : write(schema, tree, isQuoteChecked), target);
         } catch (IllegalArgumentException e) {
             throw schema.label().isEmpty() ? e : Malformed.at(schema.label(), e);
         }
