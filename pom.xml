@@ -58,6 +58,10 @@
         <logkv.url/>
 
         <maven.compiler.release>25</maven.compiler.release>
+        <!-- The libraries and their tests clear the release, and so get these. With release 21, javac would
+             refuse java.lang.foreign, which is a preview there. Java21Test checks what they link against. -->
+        <maven.compiler.source>21</maven.compiler.source>
+        <maven.compiler.target>21</maven.compiler.target>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -420,6 +424,10 @@
                 <version>3.14.1</version>
                 <configuration>
                     <proc>none</proc>
+                    <compilerArgs>
+                        <!-- It warns about a source level without a release. -->
+                        <arg>-Xlint:-options</arg>
+                    </compilerArgs>
                 </configuration>
                 <executions>
                     <execution>
@@ -586,8 +594,9 @@
                             <showWarnings>true</showWarnings>
                             <compilerArgs>
                                 <!-- The exports lint is off: it warns about JSpecify annotations in the public API,
-                                     but users can load the classes without them. -->
-                                <arg>-Xlint:all,-exports</arg>
+                                     but users can load the classes without them. So is try, because Java 21 needs a name for
+                                     every resource. -->
+                                <arg>-Xlint:all,-exports,-try,-options</arg>
                                 <arg>-Werror</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>

@@ -14,6 +14,11 @@
     <name>LogKV encryption</name>
     <description>Encrypts the backups of LogKV, with Tink.</description>
 
+    <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
+    </properties>
+
     <!-- No module descriptor: Tink's jar is not a module. -->
     <dependencies>
         <dependency>

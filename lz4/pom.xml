@@ -14,6 +14,11 @@
     <name>LogKV LZ4</name>
     <description>LZ4 compression for LogKV's table blocks, in pure Java.</description>
 
+    <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

@@ -14,6 +14,11 @@
     <name>LogKV S3</name>
     <description>Stores the backups of LogKV in Amazon S3 or a compatible object store.</description>
 
+    <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
+    </properties>
+
     <!-- No module descriptor: the jars of the AWS SDK are not modules. -->
     <dependencies>
         <dependency>

@@ -16,6 +16,8 @@
     <description>Kafka Streams state stores backed by LogKV.</description>
 
     <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
         <kafka.version>4.4.0</kafka.version>
         <mockito.version>5.23.0</mockito.version>
         <log4j.version>2.26.1</log4j.version>

@@ -15,6 +15,11 @@
     <name>LogKV for Micrometer</name>
     <description>Publishes the metrics of a LogKV store to Micrometer.</description>
 
+    <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

@@ -16,6 +16,8 @@
     <description>The tests of the engine that need the test kit, by subject.</description>
 
     <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
         <!-- Only tests: there is nothing to publish. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>

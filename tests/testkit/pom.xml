@@ -16,6 +16,8 @@
     <description>Simulated file systems, a model store and generators, for the tests of every module.</description>
 
     <properties>
+        <!-- For Java 21; see the parent. -->
+        <maven.compiler.release/>
         <!-- Only LogKV's own tests use it. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

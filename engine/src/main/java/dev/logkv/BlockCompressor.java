@@ -59,6 +59,6 @@ public interface BlockCompressor {
             byte[] source, int sourceBytes, byte[] target, int targetBytes) {
         Arrays.fill(target, 0, targetBytes, (byte) 0); // decompress gets a new array elsewhere
         decompress(source, sourceBytes, target, targetBytes);
-        return _ -> targetBytes;
+        return ignored -> targetBytes;
     }
 }

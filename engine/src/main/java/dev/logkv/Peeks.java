@@ -26,7 +26,7 @@ final class Peeks {
             return value.length > valueBytesMax
                     ? new Peek(Peek.Status.TOO_LONG, null)
                     : new Peek(Peek.Status.FOUND, value);
-        } catch (CacheMiss _) {
+        } catch (CacheMiss ignored) {
             return new Peek(Peek.Status.ON_DISK, null);
         }
     }

@@ -199,7 +199,7 @@ class CodecFormatTest {
                 DayOfWeek k,
                 List<Empty> l,
                 Map<String, ?> m) {}
-        Codec<Map<?, ?>> maps = Codec.of(_ -> new byte[] {9}, _ -> Map.of());
+        Codec<Map<?, ?>> maps = Codec.of(ignored -> new byte[] {9}, ignored -> Map.of());
         assertForm(
                 Codec.ofNamedRecord(MethodHandles.lookup(), All.class, Map.of(Map.class, maps)),
                 new All(

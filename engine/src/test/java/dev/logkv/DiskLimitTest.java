@@ -38,7 +38,7 @@ class DiskLimitTest {
         }
         try (LogKV store = LogKV.open(directory, LIMITED)) {
             assertThat(store.headroomBytes()).isZero();
-            try (Snapshot _ = store.snapshot()) {
+            try (Snapshot ignored = store.snapshot()) {
                 store.deleteRange(Range.from(key(LIMIT / 8)));
                 assertThat(store.liveBytes()).isBetween(LIMIT / 16, LIMIT / 4);
             }

@@ -41,7 +41,7 @@ record JavaSource(String path, String text, String code) {
             return known;
         }
         List<Path> modules;
-        try (Stream<Path> poms = Files.find(root, 3, (p, _) -> p.endsWith("pom.xml"))) {
+        try (Stream<Path> poms = Files.find(root, 3, (p, ignored) -> p.endsWith("pom.xml"))) {
             modules = poms.map(p -> p.resolveSibling("")).sorted().toList();
         }
         var sources = new ArrayList<JavaSource>();

@@ -97,7 +97,13 @@ final class LocaleRule extends TreeScanner<@Nullable Void, @Nullable Void> {
         JavacTask task =
                 (JavacTask)
                         ToolProvider.getSystemJavaCompiler()
-                                .getTask(null, null, _ -> {}, List.of("-proc:none"), null, texts);
+                                .getTask(
+                                        null,
+                                        null,
+                                        ignored -> {},
+                                        List.of("-proc:none"),
+                                        null,
+                                        texts);
         var positions = com.sun.source.util.Trees.instance(task).getSourcePositions();
         for (CompilationUnitTree unit : task.parse()) {
             JavaSource source = requireNonNull(files.get(unit.getSourceFile().toUri()));

@@ -68,7 +68,7 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
             if (bytes.contains("\0") || bytes.startsWith("\u00ef\u00bb\u00bf")) {
                 problem = "save it as UTF-8 without a byte order mark";
             } else {
-                var _ =
+                var ignored =
                         ProfileFile.builder()
                                 .type(ProfileFile.Type.CONFIGURATION)
                                 .content(file)

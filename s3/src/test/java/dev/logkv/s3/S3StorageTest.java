@@ -151,7 +151,7 @@ class S3StorageTest {
     @Test
     void delete_withoutBatches_deletesEachObject() throws IOException {
         error(501, "NotImplemented");
-        IntStream.range(0, 4).forEach(_ -> ok(""));
+        IntStream.range(0, 4).forEach(ignored -> ok(""));
 
         storage.delete(List.of("a", "b"));
         storage.delete(List.of("c", "d"));

@@ -115,7 +115,7 @@ final class StoreRepair {
         this.source =
                 new SalvageDirectory(
                         source,
-                        _ -> true,
+                        ignored -> true,
                         (file, offset, reason) ->
                                 report.doubt(
                                         ("%s cannot be read at offset %s, and is"
@@ -376,7 +376,8 @@ final class StoreRepair {
 
     /** Rewrites all values, inline or into value segments according to their length. */
     private ValueOutput output(StoredValues values) {
-        return new ValueOutput(tools(), 0, values::segment, _ -> true, ValueOutput.NO_SEGMENT);
+        return new ValueOutput(
+                tools(), 0, values::segment, ignored -> true, ValueOutput.NO_SEGMENT);
     }
 
     private TreeTools tools() {

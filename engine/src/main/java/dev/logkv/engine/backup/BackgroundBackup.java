@@ -227,7 +227,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
             current.cycle(
                     isLast,
-                    (_, _) -> {
+                    (ignored, unused) -> {
                         if (isAbandoned || (stopping.isDone() && current.isTailing())) {
                             throw new CancellationException();
                         }

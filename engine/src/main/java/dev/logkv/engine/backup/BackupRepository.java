@@ -154,7 +154,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#leader}. */
     public Optional<ContinuousBackup.Leader> leader() {
-        return inspect((from, _) -> from.lastLeader());
+        return inspect((from, ignored) -> from.lastLeader());
     }
 
     private BackupRepository with(RepositoryPaths others) {
@@ -168,7 +168,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#shards}. */
     public List<Integer> shards() {
-        return inspect((from, _) -> from.site().shardNames(places.fileSystem())).stream()
+        return inspect((from, ignored) -> from.site().shardNames(places.fileSystem())).stream()
                 .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
                 .map(Integer::valueOf)
                 .sorted()
@@ -178,7 +178,7 @@ public final class BackupRepository {
     /** See {@link Backup#isEmpty}. */
     public boolean isEmpty() {
         return inspect(
-                (from, _) -> {
+                (from, ignored) -> {
                     try (Repository repository = from.openIfPresent(false)) {
                         return repository == null || repository.contents().isEmpty();
                     }
@@ -188,7 +188,7 @@ public final class BackupRepository {
     /** Checks that an {@linkplain #isEmpty empty} repository is new, and not out of reach. */
     public void checkUnused() {
         if (places.site() instanceof RepositorySite.Local(Path path)
-                && !call(LIST, _ -> places.fileSystem().isDirectory(path))) {
+                && !call(LIST, ignored -> places.fileSystem().isDirectory(path))) {
             throw new IllegalArgumentException(
                     "the backup directory %s is missing or inaccessible. Mount it, or create it before the first start"
                             .formatted(path));
@@ -200,7 +200,7 @@ public final class BackupRepository {
 
     /** Returns whether a directory has a store, other than an interrupted restore. */
     public boolean hasStore(Path store) {
-        return call("restore from", _ -> places.hasStore(store));
+        return call("restore from", ignored -> places.hasStore(store));
     }
 
     /** See {@link Backup#start}. */
@@ -214,7 +214,7 @@ public final class BackupRepository {
     public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy) {
         return call(
                 FOLLOW,
-                _ -> {
+                ignored -> {
                     places.checkSource(store);
                     return new BackgroundBackup(places, clock, store, policy);
                 });
@@ -234,7 +234,7 @@ public final class BackupRepository {
     public void keepLog(Path store, long bytes) {
         call(
                 "keep the log for",
-                _ -> {
+                ignored -> {
                     places.checkSource(store);
                     if (bytes > 0) {
                         places.hold(store).begin(bytes, clock.millis());
@@ -253,7 +253,7 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        BackupFollower follower = call(FOLLOW, _ -> follower(store, every, keep));
+        BackupFollower follower = call(FOLLOW, ignored -> follower(store, every, keep));
         try {
             while (true) {
                 Backup.Created made =
@@ -268,7 +268,7 @@ public final class BackupRepository {
                 if (!shouldContinue.test(made)) {
                     if (places.site() instanceof RepositorySite.Remote) {
                         // It has not been told of the latest idle time.
-                        places.call(FOLLOW, listener, _ -> follower.extend(true));
+                        places.call(FOLLOW, listener, ignored -> follower.extend(true));
                     }
                     return;
                 }
@@ -277,7 +277,7 @@ public final class BackupRepository {
         } finally {
             call(
                     FOLLOW,
-                    _ -> {
+                    ignored -> {
                         follower.close();
                         return store;
                     });
@@ -343,7 +343,7 @@ public final class BackupRepository {
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
         return inspect(
-                (from, _) -> {
+                (from, ignored) -> {
                     try (Repository repository = from.open()) {
                         return Reports.listing(repository.contents());
                     }
@@ -376,7 +376,7 @@ public final class BackupRepository {
         checkKeep(keep);
         return call(
                 "delete backups in",
-                _ -> {
+                ignored -> {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
                         repository.claimToPrune();

@@ -57,7 +57,7 @@ record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSet<Long>
             backup.allFiles()
                     .forEach(
                             file ->
-                                    users.computeIfAbsent(file, _ -> new TreeSet<>())
+                                    users.computeIfAbsent(file, ignored -> new TreeSet<>())
                                             .add(backup.number()));
         }
         for (History history : History.all(backups)) {

@@ -235,7 +235,7 @@ final class HeadChain {
                     .filter(Head::isName)
                     .allMatch(next.name()::equals)) {
                 if (highestFrom(next.number) == next.number) {
-                    var _ =
+                    var ignored =
                             objects.tryDelete(
                                     List.of(next.name())); // it may hide the head of a new store
                 }

@@ -133,7 +133,7 @@ record HeadlessBackups(
     /** Runs after the head was committed. A sweep deletes the files that a crash leaves. */
     void finish() {
         if (hasFiles) {
-            var _ =
+            var ignored =
                     store.tryDelete(
                             head.backups().keySet().stream()
                                     .map(RepositoryFiles::backupName)

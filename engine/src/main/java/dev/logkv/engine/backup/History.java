@@ -32,7 +32,7 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
 
     /** Returns the maximal histories of the given backups, newest first. None contains another. */
     static List<History> all(List<StoredBackup> backups) {
-        return all(backups, _ -> true);
+        return all(backups, ignored -> true);
     }
 
     /**
@@ -76,7 +76,7 @@ record History(StoredBackup head, List<StoredPart> parts, List<Base> bases) {
     }
 
     private static void add(StoredPart part, Map<Long, List<StoredPart>> known) {
-        known.computeIfAbsent(part.number(), _ -> new ArrayList<>()).add(part);
+        known.computeIfAbsent(part.number(), ignored -> new ArrayList<>()).add(part);
     }
 
     private static @Nullable StoredPart before(StoredPart part, Collection<StoredPart> known) {

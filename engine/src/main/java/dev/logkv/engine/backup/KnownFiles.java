@@ -31,7 +31,7 @@ final class KnownFiles {
     void add(StoredFile file) {
         List<StoredFile> others =
                 files.computeIfAbsent(
-                        RepositoryFiles.storeName(file.name()), _ -> new ArrayList<>());
+                        RepositoryFiles.storeName(file.name()), ignored -> new ArrayList<>());
         if (RepositoryFiles.isLog(file.name())) {
             if (file.chunks().isEmpty()) {
                 unchunkedLogs.merge(file.name(), file, (a, b) -> a.bytes() >= b.bytes() ? a : b);

@@ -42,7 +42,7 @@ final class LogIntake {
         // The header of an empty segment may not be in its file yet.
         ByteSource source =
                 part.usedBytes() == SegmentHeader.BYTES
-                        ? (_, _) -> part.header().toBytes()
+                        ? (ignored, unused) -> part.header().toBytes()
                         : ByteSource.of(part.file());
         StoredFile taken = chunks.take(source, part.header(), part.usedBytes());
         return describe(part, taken, part.lastMillis());

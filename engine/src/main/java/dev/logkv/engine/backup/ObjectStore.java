@@ -89,7 +89,7 @@ final class ObjectStore {
 
     /** Lists the objects again. The listener may write chunks meanwhile. */
     void refresh(ProgressCounter progress) throws IOException {
-        refresh(progress, _ -> false);
+        refresh(progress, ignored -> false);
     }
 
     /** Also returns the names that meet a condition, which runs on another thread. */

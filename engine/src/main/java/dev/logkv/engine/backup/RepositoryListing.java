@@ -35,7 +35,7 @@ record RepositoryListing(
             StoredBackup shared =
                     backup.withFiles(
                             backup.files().stream()
-                                    .map(file -> files.computeIfAbsent(file, _ -> file))
+                                    .map(file -> files.computeIfAbsent(file, ignored -> file))
                                     .toList());
             backups.put(backup.number(), shared);
             return shared;

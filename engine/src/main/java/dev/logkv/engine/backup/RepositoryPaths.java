@@ -232,7 +232,7 @@ record RepositoryPaths(
      * directory is created and locked.
      */
     Repository openLocked() throws IOException {
-        return openLocked(_ -> {});
+        return openLocked(ignored -> {});
     }
 
     /**

@@ -110,7 +110,8 @@ record RestorePlan(
         String later = null;
         for (History history :
                 History.all(
-                        contents.backups(), isAnyLine ? _ -> true : contents.timeline(line)::has)) {
+                        contents.backups(),
+                        isAnyLine ? ignored -> true : contents.timeline(line)::has)) {
             if (history.firstSequence() > sequence) {
                 later = words(history.firstMillis(), history.firstSequence());
             } else if (history.head().sequence() < sequence) {

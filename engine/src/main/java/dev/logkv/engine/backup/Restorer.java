@@ -171,7 +171,8 @@ record Restorer(
                     case RestorePoint.AtTime(long millis) ->
                             Math.min(millis, plans.getFirst().log().getLast().lastMillis());
                     case RestorePoint.Newest() -> plans.getFirst().log().getLast().lastMillis();
-                    case RestorePoint.OfBackup _, RestorePoint.AtSequence _ -> Long.MAX_VALUE;
+                    case RestorePoint.OfBackup ignored -> Long.MAX_VALUE;
+                    case RestorePoint.AtSequence ignored -> Long.MAX_VALUE;
                 };
         Instant time = Instant.ofEpochMilli(shorter.millis);
         if (lossLimit == null || wantedMillis - lossLimit.most.toMillis() > shorter.millis) {

@@ -38,7 +38,8 @@ record Series(long first, List<StoredBackup> backups) {
             long own =
                     backup.lineage().series() > 0
                             ? backup.lineage().series()
-                            : ofTimeline.computeIfAbsent(backup.timeline(), _ -> backup.number());
+                            : ofTimeline.computeIfAbsent(
+                                    backup.timeline(), ignored -> backup.number());
             all.computeIfAbsent(
                             Math.max(own, adopting), first -> new Series(first, new ArrayList<>()))
                     .backups

@@ -287,7 +287,7 @@ final class StoreRestore {
                                 return stored;
                             }
                         },
-                        _ -> {});
+                        ignored -> {});
             }
         };
     }

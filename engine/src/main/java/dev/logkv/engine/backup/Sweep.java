@@ -70,7 +70,7 @@ final class Sweep {
     static Deletion prune(Repository repository, int keep, long sinceMillis) throws IOException {
         List<Long> expired = expired(repository.contents(), keep, sinceMillis);
         if (!repository.remove(expired)) {
-            return _ -> new Backup.Pruned(0, 0, !expired.isEmpty());
+            return ignored -> new Backup.Pruned(0, 0, !expired.isEmpty());
         }
         if (!repository.contents().damaged().isEmpty()) {
             // What a corrupt backup needs is unknown.

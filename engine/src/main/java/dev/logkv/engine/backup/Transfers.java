@@ -91,7 +91,7 @@ final class Transfers implements AutoCloseable {
             return scheduler.detach("transfer", task);
         } catch (OutOfMemoryError e) {
             task.run();
-            return _ -> true;
+            return ignored -> true;
         }
     }
 

@@ -74,7 +74,7 @@ final class BlockCache {
     synchronized void limit(long bytes) {
         chunksMax = (int) Math.min(bytes >> CHUNK_BITS, chunks.length);
         while (chunkCount() > chunksMax) {
-            var _ = evictChunk();
+            var ignored = evictChunk();
         }
     }
 

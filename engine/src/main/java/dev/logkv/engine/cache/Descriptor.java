@@ -47,7 +47,7 @@ final class Descriptor {
                     reader.close();
                 }
             }
-        } catch (IOException _) {
+        } catch (IOException ignored) {
             return false;
         }
     }

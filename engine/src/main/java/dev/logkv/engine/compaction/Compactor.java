@@ -59,7 +59,9 @@ public final class Compactor {
         Version version = step.version();
         try {
             return switch (plan) {
-                case Plan.Nothing(), Plan.AwaitSpace(), Plan.Flush(_) -> null;
+                case Plan.Nothing() -> null;
+                case Plan.AwaitSpace() -> null;
+                case Plan.Flush ignored -> null;
                 case Plan.Drop(List<TableOfRun> dropped) -> drop(version, dropped);
                 case Plan.Move(List<Long> sources, List<TableOfRun> moved, Target target) ->
                         move(version, sources, moved, target);

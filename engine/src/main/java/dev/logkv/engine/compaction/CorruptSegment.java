@@ -70,7 +70,7 @@ public final class CorruptSegment {
         try {
             segment.offsetForCopy(operation);
             return true;
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             values.put(offsetOf(operation), BucketKey.of(operation));
             return false;
         }

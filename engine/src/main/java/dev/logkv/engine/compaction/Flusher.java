@@ -115,7 +115,7 @@ public final class Flusher {
                 id -> {
                     throw new IllegalStateException("a memtable has a pointer to segment " + id);
                 },
-                _ -> false,
+                ignored -> false,
                 leavesValuesIn(source) ? source.segment() : ValueOutput.NO_SEGMENT);
     }
 

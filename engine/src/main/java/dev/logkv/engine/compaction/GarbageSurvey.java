@@ -264,7 +264,7 @@ public final class GarbageSurvey {
         } catch (LogKVException.Corruption
                 | UncheckedIOException
                 | IndexOutOfBoundsException
-                | InternalError _) {
+                | InternalError ignored) {
             return otherwise;
         }
     }

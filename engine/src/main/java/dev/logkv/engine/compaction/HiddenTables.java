@@ -95,7 +95,7 @@ public final class HiddenTables {
                     <= newerThan) {
                 return false;
             }
-        } catch (LogKVException.Corruption | UncheckedIOException | InternalError _) {
+        } catch (LogKVException.Corruption | UncheckedIOException | InternalError ignored) {
             return false;
         }
         return deletionsOf(run, table, tables).stream()

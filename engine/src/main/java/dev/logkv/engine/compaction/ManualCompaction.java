@@ -154,7 +154,7 @@ public record ManualCompaction(
         Set<Long> moreRuns = new HashSet<>(runs);
         long newest = newestTable;
         boolean isOfBacklog =
-                plan instanceof Plan.Rewrite(TableOfRun table, _)
+                plan instanceof Plan.Rewrite(TableOfRun table, var ignored)
                         ? runs.contains(table.run())
                         : plan instanceof Plan.OfCompaction step
                                 && step.target().level() != Version.BOTTOM

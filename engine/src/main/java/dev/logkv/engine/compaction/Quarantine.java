@@ -139,7 +139,7 @@ public final class Quarantine {
             while (index > 0 && !older.get(index - 1).overlaps(table)) {
                 index--;
             }
-            byIndex.computeIfAbsent(index, _ -> new ArrayList<>()).add(table);
+            byIndex.computeIfAbsent(index, ignored -> new ArrayList<>()).add(table);
         }
         byIndex.forEach(
                 (index, tables) -> {

@@ -69,7 +69,7 @@ public record RangeCompaction(
     RangeCompaction after(Plan plan, Version before, Outcome outcome) {
         Set<Long> left = new HashSet<>(tables);
         Map<Long, Long> more = new HashMap<>(garbage);
-        if (plan instanceof Plan.Sweep(TableOfRun table, _)) {
+        if (plan instanceof Plan.Sweep(TableOfRun table, var ignored)) {
             left.remove(table.number());
         } else if (outcome.edit().changes().stream().anyMatch(this::consumes)
                 && new Tree(before)
@@ -83,7 +83,7 @@ public record RangeCompaction(
     }
 
     private boolean consumes(VersionChange change) {
-        return (change instanceof VersionChange.RemoveTable(long _, long number)
+        return (change instanceof VersionChange.RemoveTable(long ignored, long number)
                         && tables.contains(number))
                 || (change instanceof VersionChange.CutTable cut && tables.contains(cut.number()));
     }

@@ -197,7 +197,9 @@ final class Reclamation {
         Map<Long, List<TableMeta>> referrers = new HashMap<>();
         for (TableMeta table : tree.tables()) {
             for (ValueReference reference : table.references()) {
-                referrers.computeIfAbsent(reference.segment(), _ -> new ArrayList<>()).add(table);
+                referrers
+                        .computeIfAbsent(reference.segment(), ignored -> new ArrayList<>())
+                        .add(table);
             }
         }
         List<SegmentMeta> segments =

@@ -131,7 +131,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 }
             }
             return false;
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             return ifCorrupt;
         }
     }

@@ -27,7 +27,7 @@ public final class FeedSeek {
      */
     public static @Nullable LogPosition before(Directory directory, long afterSequence)
             throws IOException {
-        for (SegmentHeader header : headers(directory, _ -> true)) {
+        for (SegmentHeader header : headers(directory, ignored -> true)) {
             if (header.firstSequence() <= afterSequence + 1) {
                 return at(header);
             }

@@ -40,7 +40,7 @@ final class DirectReader implements PositionalReader {
             if (DIRECT != null && !PageCache.IS_WINDOWS) {
                 return new DirectReader(new DiskReader(path, DIRECT));
             }
-        } catch (IOException | UnsupportedOperationException _) {
+        } catch (IOException | UnsupportedOperationException ignored) {
             // the ordinary open reports any other cause
         }
         return new DiskReader(path);
@@ -50,7 +50,7 @@ final class DirectReader implements PositionalReader {
         try {
             Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
             return (OpenOption) options.getField("DIRECT").get(null);
-        } catch (ReflectiveOperationException _) {
+        } catch (ReflectiveOperationException ignored) {
             return null;
         }
     }

@@ -331,7 +331,7 @@ final class DiskDirectory implements Directory {
         if (taken == null) {
             throw new LogKVException.Locked(path, "by a process that is blocking readers");
         }
-        try (NamedLock _ = readers) {
+        try (NamedLock ignored = readers) {
             readers = taken;
         }
     }
@@ -363,8 +363,8 @@ final class DiskDirectory implements Directory {
     @Override
     public synchronized void close() throws IOException {
         BusyFiles.sweep();
-        try (NamedLock _ = readers;
-                NamedLock _ = writer) {
+        try (NamedLock ignored = readers;
+                NamedLock unused = writer) {
             readers = null;
             writer = null;
         } finally {

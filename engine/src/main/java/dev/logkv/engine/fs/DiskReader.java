@@ -53,7 +53,7 @@ final class DiskReader implements PositionalReader {
             while (true) {
                 try {
                     return read.get();
-                } catch (InterruptedException _) {
+                } catch (InterruptedException ignored) {
                     isInterrupted = true;
                 } catch (ExecutionException e) {
                     throw new IOException(e.getCause());
@@ -70,7 +70,7 @@ final class DiskReader implements PositionalReader {
     public void close() {
         try {
             channel.close();
-        } catch (IOException _) {
+        } catch (IOException ignored) {
             // nothing was written, so nothing is lost
         }
     }

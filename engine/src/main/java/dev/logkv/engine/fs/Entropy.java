@@ -24,7 +24,7 @@ public final class Entropy {
 
     /** Returns a random UUID of version 4. */
     public static UUID uuid() {
-        var _ = source(); // the JDK's own source needs a descriptor too
+        var ignored = source(); // the JDK's own source needs a descriptor too
         return UUID.randomUUID();
     }
 

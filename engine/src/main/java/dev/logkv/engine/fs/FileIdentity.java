@@ -45,8 +45,8 @@ record FileIdentity(Path path, @Nullable Object key) {
     private boolean locksOverlap(FileChannel channel) throws IOException {
         synchronized (RangeLocks.JVM_MONITOR) {
             try (FileChannel named = FileChannel.open(path, StandardOpenOption.READ);
-                    FileLock _ = channel.tryLock(PROBED_BYTE, 1, true);
-                    FileLock _ = named.tryLock(PROBED_BYTE, 1, true)) {
+                    FileLock ignored = channel.tryLock(PROBED_BYTE, 1, true);
+                    FileLock unused = named.tryLock(PROBED_BYTE, 1, true)) {
                 return false;
             } catch (OverlappingFileLockException e) {
                 return true;

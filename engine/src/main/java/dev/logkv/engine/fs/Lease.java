@@ -184,7 +184,7 @@ final class Lease implements AutoCloseable {
     private void keepRenewing() {
         while (Thread.currentThread().equals(renewer)) {
             LockSupport.parkNanos(RENEWAL_NANOS);
-            var _ = Thread.interrupted(); // or it would close the channel
+            var ignored = Thread.interrupted(); // or it would close the channel
             try {
                 renew();
             } catch (RuntimeException | VirtualMachineError e) {

@@ -172,7 +172,7 @@ final class LockFile implements AutoCloseable {
         if (KEPT.get(key) != this) {
             // Close the channel last. Otherwise another thread in this JVM could take the lock and
             // then lose it when the reader is closed.
-            try (FileChannel _ = channel) {
+            try (FileChannel ignored = channel) {
                 if (reader != null) {
                     reader.close();
                 }

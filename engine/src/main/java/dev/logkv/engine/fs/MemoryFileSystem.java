@@ -42,7 +42,7 @@ public final class MemoryFileSystem implements FileSystem {
         return new MemoryDirectory(
                 path,
                 ground,
-                directories.computeIfAbsent(path, _ -> new MemoryDirectory.Content()));
+                directories.computeIfAbsent(path, ignored -> new MemoryDirectory.Content()));
     }
 
     @Override

@@ -68,7 +68,7 @@ public final class Quota {
     }
 
     synchronized Account accountOf(String name) {
-        return accounts.computeIfAbsent(name, _ -> new Account());
+        return accounts.computeIfAbsent(name, ignored -> new Account());
     }
 
     /** Must precede a write that ends at an offset. Fails as a full disk does. */

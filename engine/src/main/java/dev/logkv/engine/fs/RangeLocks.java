@@ -172,7 +172,7 @@ final class RangeLocks {
      * relocking the first would leave a window without a lock.
      */
     private boolean renew(Grant grant, long range) throws IOException {
-        try (FileLock _ = grant.renewal) {
+        try (FileLock ignored = grant.renewal) {
             grant.renewal = lockOneByte(range);
         }
         return grant.renewal != null;
@@ -205,7 +205,7 @@ final class RangeLocks {
             Grant grant = grants.get(range);
             if (grant != null && grant.holders.remove(holder) && grant.holders.isEmpty()) {
                 grants.remove(range);
-                try (FileLock _ = grant.renewal) {
+                try (FileLock ignored = grant.renewal) {
                     grant.lock.release();
                 } finally {
                     closeUnused();
@@ -219,7 +219,7 @@ final class RangeLocks {
         for (RangeLocks file : List.copyOf(OPEN.values())) {
             if (file.grants.isEmpty() && !file.isUsedByAnotherLoader()) {
                 OPEN.remove(file.key);
-                try (FileChannel _ = file.writable) {
+                try (FileChannel ignored = file.writable) {
                     file.readable.close();
                 }
             }
@@ -232,7 +232,7 @@ final class RangeLocks {
                 inUse.release();
                 inUse = null;
             }
-            try (FileLock _ = readable.tryLock(IN_USE * RANGE_BYTES, RANGE_BYTES, true)) {
+            try (FileLock ignored = readable.tryLock(IN_USE * RANGE_BYTES, RANGE_BYTES, true)) {
                 return false;
             }
         } catch (OverlappingFileLockException e) {

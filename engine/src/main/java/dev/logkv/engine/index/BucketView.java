@@ -502,7 +502,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
             case Change.Delete delete -> new TypedChange.Delete<>(keys.decode(delete.key()));
             case Change.DeleteRange deletion ->
                     new TypedChange.DeleteRange<>(key -> deletion.range().contains(encode(key)));
-            case Change.DropBucket _ -> new TypedChange.DeleteRange<>(_ -> true);
+            case Change.DropBucket ignored -> new TypedChange.DeleteRange<>(unused -> true);
         };
     }
 

@@ -115,7 +115,7 @@ final class IndexCheck {
     }
 
     private List<Sum> required(Cursor records, List<Live> all, Instant now) {
-        List<Sum> sums = all.stream().map(_ -> new Sum()).toList();
+        List<Sum> sums = all.stream().map(ignored -> new Sum()).toList();
         while (next(records, now)) {
             byte[] key = records.key();
             var value = new Upkeep.Value(key, records.value());

@@ -87,7 +87,7 @@ public final class TypedBuckets {
         Bucket records = host.db().bucket(name);
         return open.compute(
                 name,
-                (_, known) ->
+                (ignored, known) ->
                         known != null && known.records() == records
                                 ? known
                                 : new BucketIndexes(this, records));

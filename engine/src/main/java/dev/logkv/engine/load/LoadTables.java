@@ -196,7 +196,7 @@ final class LoadTables implements AutoCloseable {
                             throw new IllegalStateException(
                                     "segment " + id + " must not be read during a load");
                         },
-                        _ -> false,
+                        ignored -> false,
                         ValueOutput.NO_SEGMENT),
                 WorkControl.neverCancelled());
     }
@@ -220,7 +220,7 @@ final class LoadTables implements AutoCloseable {
         sequence = newSequence;
         List<TableMeta> sources = tables();
         try (LoadMerge merge = new LoadMerge(tools, sources)) {
-            merge(merge, LoadMerge.Range.ALL, _ -> {});
+            merge(merge, LoadMerge.Range.ALL, ignored -> {});
         }
         replace(sources);
     }

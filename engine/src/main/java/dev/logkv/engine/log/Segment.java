@@ -477,7 +477,7 @@ public final class Segment {
 
     private void closeFiles() throws IOException {
         prefaultGuard.end();
-        try (SyncedOutput _ = synced) {
+        try (SyncedOutput ignored = synced) {
             synced = null;
             file.close();
         }

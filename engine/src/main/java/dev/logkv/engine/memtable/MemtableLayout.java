@@ -27,7 +27,6 @@ final class MemtableLayout {
 
     private static final long LOW = 0xffff_ffffL;
     private static final ValueLayout.OfLong WORD = ValueLayout.JAVA_LONG;
-    private static final VarHandle PUBLISHED = WORD.varHandle();
 
     private MemtableLayout() {}
 
@@ -85,11 +84,15 @@ final class MemtableLayout {
         words.set(WORD, index << 3, word);
     }
 
+    /** Uses a fence, because a layout's VarHandle has other coordinates on Java 21. */
     static long getAcquire(MemorySegment words, long index) {
-        return (long) PUBLISHED.getAcquire(words, index << 3);
+        long word = get(words, index);
+        VarHandle.acquireFence();
+        return word;
     }
 
     static void setRelease(MemorySegment words, long index, long word) {
-        PUBLISHED.setRelease(words, index << 3, word);
+        VarHandle.releaseFence();
+        set(words, index, word);
     }
 }

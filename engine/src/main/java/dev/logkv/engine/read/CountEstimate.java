@@ -57,7 +57,7 @@ final class CountEstimate {
             if (counted <= READ_MAX && !cursor.entries().hasGivenUp()) {
                 return counted;
             }
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             // The store has recorded it, and an estimate does not need the block.
         }
         return Math.max(counted, estimate());

@@ -22,8 +22,8 @@ public final class Health {
     private static final String FAULT_IN_MAPPING = "unsafe memory access";
 
     private final Events events;
-    private Consumer<? super LogKVException.ReadOnly> turnedReadOnly = _ -> {};
-    private Consumer<LogKVException.Corruption> metCorruption = _ -> {};
+    private Consumer<? super LogKVException.ReadOnly> turnedReadOnly = ignored -> {};
+    private Consumer<LogKVException.Corruption> metCorruption = ignored -> {};
     private Runnable settle = () -> {};
 
     /**

@@ -98,7 +98,7 @@ final class MultiGet {
             for (int i = 0; i < found.length; i++) {
                 receive(i, found[i]);
             }
-        } catch (CacheMiss _) {
+        } catch (CacheMiss ignored) {
             searchEach(); // finds out which keys miss
         }
     }

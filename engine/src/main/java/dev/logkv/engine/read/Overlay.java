@@ -10,5 +10,5 @@ import java.util.function.Consumer;
  */
 public record Overlay(Gaps hidden, Consumer<Gap> widened) {
 
-    public static final Overlay NONE = new Overlay(Gaps.NONE, _ -> {});
+    public static final Overlay NONE = new Overlay(Gaps.NONE, ignored -> {});
 }

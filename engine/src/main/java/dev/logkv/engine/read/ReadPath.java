@@ -236,7 +236,7 @@ public final class ReadPath {
                 keys,
                 sequence,
                 (index, found, view) -> peeks.set(index, peek(found, view, valueBytesMax)),
-                _ -> false);
+                ignored -> false);
         return peeks;
     }
 

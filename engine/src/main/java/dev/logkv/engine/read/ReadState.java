@@ -48,7 +48,7 @@ public final class ReadState {
 
     private final Signal unpinned;
 
-    private volatile Consumer<View> onUpdate = _ -> {};
+    private volatile Consumer<View> onUpdate = ignored -> {};
 
     /** The state that owns the view if this one is frozen by {@link #stayingAt}; otherwise null. */
     private final @Nullable ReadState origin;

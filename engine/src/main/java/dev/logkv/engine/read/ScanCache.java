@@ -83,7 +83,7 @@ final class ScanCache {
     /** Returns the slot after another close scan, or null to start over. */
     private static @Nullable Slot advance(Slot slot, LiveEntries.Reader reader, int limit) {
         return switch (slot) {
-            case Candidate(KeyRange range, long _, int scans) when scans < SCANS_MIN ->
+            case Candidate(KeyRange range, long ignored, int scans) when scans < SCANS_MIN ->
                     new Candidate(range, reader.visible(), scans + 1);
             case Candidate candidate -> read(reader, candidate.range(), limit, limit);
             case Cached cached -> update(cached, reader, limit);
@@ -117,7 +117,7 @@ final class ScanCache {
             return first == null || !first.satisfies(limit)
                     ? null
                     : new Cached(range, reader.visible(), first, reader.visible(), count);
-        } catch (RuntimeException | InternalError _) {
+        } catch (RuntimeException | InternalError ignored) {
             // It may lie beyond the limit. If not, the ordinary scan meets it again and reports it.
             return null;
         }

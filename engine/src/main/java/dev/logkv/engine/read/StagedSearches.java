@@ -159,8 +159,8 @@ final class StagedSearches {
             reads.run();
             MappedReads.settle();
             return true;
-        } catch (InternalError | LogKVException.Corruption _) {
-            var _ = MappedReads.takeFault();
+        } catch (InternalError | LogKVException.Corruption ignored) {
+            var unused = MappedReads.takeFault();
             return false;
         }
     }

@@ -88,7 +88,7 @@ final class Catalog {
                 } else if (ids.add(entry.id())) {
                     String name = entry.name();
                     StoreBucket known = bucketIn(byName.get(name));
-                    stored.computeIfAbsent(name, _ -> new Slot()).bucket =
+                    stored.computeIfAbsent(name, ignored -> new Slot()).bucket =
                             known != null && known.id() == entry.id()
                                     ? known
                                     : new StoreBucket(parts, name, entry.id(), types);

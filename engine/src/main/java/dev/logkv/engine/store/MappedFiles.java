@@ -54,7 +54,7 @@ final class MappedFiles {
 
     private void check(String name, @Nullable Object found) {
         listed.add(name);
-        if (found != null && !known.computeIfAbsent(name, _ -> found).equals(found)) {
+        if (found != null && !known.computeIfAbsent(name, ignored -> found).equals(found)) {
             throw StoredManifest.replaced(name);
         }
     }

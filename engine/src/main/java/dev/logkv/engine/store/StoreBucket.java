@@ -443,7 +443,7 @@ class StoreBucket implements Bucket {
         if (range.limit() == 0 || first(range) == null) {
             return null;
         }
-        return take(range, _ -> true, durability);
+        return take(range, ignored -> true, durability);
     }
 
     @Override

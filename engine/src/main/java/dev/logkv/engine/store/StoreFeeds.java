@@ -70,7 +70,7 @@ final class StoreFeeds {
                             name == null
                                     ? unnamed(
                                             origin,
-                                            hold -> begin(origin, start, snapshot, _ -> hold))
+                                            hold -> begin(origin, start, snapshot, ignored -> hold))
                                     : named(name, start, snapshot, origin));
         } catch (Throwable failure) {
             if (snapshot != null) {
@@ -102,7 +102,7 @@ final class StoreFeeds {
                 name,
                 origin ->
                         name == null
-                                ? unnamed(origin, hold -> resume(origin, from, _ -> hold))
+                                ? unnamed(origin, hold -> resume(origin, from, ignored -> hold))
                                 : resume(origin, from, at -> moved(name, at, origin.store())));
     }
 
@@ -222,7 +222,7 @@ final class StoreFeeds {
             if (snapshot != null) {
                 snapshot.close();
             }
-            return resume(origin, FeedPoint.at(hold.from()), _ -> feeds.open(hold));
+            return resume(origin, FeedPoint.at(hold.from()), ignored -> feeds.open(hold));
         }
         if (snapshot == null) {
             feeds.checkNew(name);
@@ -358,9 +358,9 @@ final class StoreFeeds {
             throws IOException {
         long newest = parts.readPath().visibleSequence();
         return switch (start) {
-            case FeedStart.Now _ -> newest;
-            case FeedStart.WithSnapshot _ -> snapshot == null ? newest : snapshot.sequence();
-            case FeedStart.Oldest _ -> {
+            case FeedStart.Now ignored -> newest;
+            case FeedStart.WithSnapshot ignored -> snapshot == null ? newest : snapshot.sequence();
+            case FeedStart.Oldest ignored -> {
                 LogPosition oldest = FeedSeek.oldest(directory, loads(directory));
                 yield oldest == null ? newest : oldest.nextSequence() - 1;
             }

@@ -41,7 +41,7 @@ final class StoreSource extends BucketSource {
             KeyRange keys = KeyRange.of(bucket.id(), range);
             ReadSet reads = new ReadSet();
             reads.add(keys.first(), keys.end());
-            try (StarvationGuard.Turn _ = starvationGuard.begin(reads)) {
+            try (StarvationGuard.Turn ignored = starvationGuard.begin(reads)) {
                 isDone = succeeds(attempt);
             }
         }

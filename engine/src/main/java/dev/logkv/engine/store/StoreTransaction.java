@@ -133,7 +133,7 @@ final class StoreTransaction implements Transaction {
     }
 
     private byte @Nullable [] get(int bucket, byte[] key) {
-        return find(bucket, key, (value, _) -> bytesOf(value));
+        return find(bucket, key, (value, ignored) -> bytesOf(value));
     }
 
     @Override
@@ -167,7 +167,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
-        return find(idOf(bucket), key, (value, _) -> reader.apply(value));
+        return find(idOf(bucket), key, (value, ignored) -> reader.apply(value));
     }
 
     /** Reads a key. The reader runs without the lock, because it may wait for other threads. */

@@ -263,7 +263,7 @@ final class BlockIndex {
         for (int block = Math.max(low - 1, 0);
                 sums != null && block <= low && block < blocks;
                 block++) {
-            var _ = isBefore(block, place);
+            var ignored = isBefore(block, place);
         }
         return low;
     }

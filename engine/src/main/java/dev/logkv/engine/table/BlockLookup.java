@@ -65,7 +65,7 @@ final class BlockLookup {
         try {
             return startsWith(block, bucket, key)
                     && search(block, bucket, key, Long.MAX_VALUE, new Operation()) > sequenceMax;
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             return false; // the search throws if it needs this block
         }
     }

@@ -32,7 +32,7 @@ public final class CorruptTable {
     private CorruptTable(Table table, LogKVException.Corruption cause) {
         this.table = table;
         this.cause = cause;
-        this.index = SalvagedIndex.of(table.bytes(), table.name(), table.footer(), _ -> {});
+        this.index = SalvagedIndex.of(table.bytes(), table.name(), table.footer(), ignored -> {});
         RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
         this.deletions = read == null ? RangeDeletions.NONE : read;
         table.readWith(index.isWhole() ? index.blocks() : null, read);
@@ -142,7 +142,7 @@ public final class CorruptTable {
         try {
             entries.enter(block);
             return true;
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             return false;
         }
     }
@@ -172,7 +172,7 @@ public final class CorruptTable {
                     RangeDeletions.of(
                             DeletionsSection.readCorrected(
                                     table.bytes(), table.footer(), table.name())));
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             return Optional.ofNullable(table.verifiedDeletions());
         }
     }

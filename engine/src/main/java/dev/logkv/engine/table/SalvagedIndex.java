@@ -77,7 +77,7 @@ record SalvagedIndex(
                                     .copyFrom(MemorySegment.ofArray(copy));
                     BlockIndex blocks = BlockIndex.ofCopy(corrected, footer, name);
                     return new SalvagedIndex(footer, blocks, true, true);
-                } catch (LogKVException.Corruption _) {
+                } catch (LogKVException.Corruption ignored) {
                     // More than one bit is corrupt: each block will be checked against its
                     // unverified descriptor.
                 }

@@ -60,7 +60,7 @@ public record TableSettings(
     /** Creates the settings for tables that fit into memory. */
     public TableSettings(
             UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
-        this(storeId, hashSeed, blockBytes, compressor, false, _ -> {});
+        this(storeId, hashSeed, blockBytes, compressor, false, ignored -> {});
     }
 
     /**

@@ -35,7 +35,7 @@ final class TableSpans {
             boolean mayContain =
                     place != PointLookup.NOWHERE && LocatorLayout.block(place) <= lastBlock;
             return mayContain ? KeySpan.closed(from, to) : new KeySpan(from, to);
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             return KeySpan.closed(from, to);
         }
     }

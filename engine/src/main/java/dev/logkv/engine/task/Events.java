@@ -103,7 +103,9 @@ public final class Events {
             case Event.TurnedReadOnly turned -> turned.cause();
             case Event.IndexRebuilt rebuilt -> rebuilt.cause();
             case Event.Leaked leaked -> leaked.place();
-            case Event.TailCut _, Event.TaskRecovered _, Event.SpaceLow _ -> null;
+            case Event.TailCut ignored -> null;
+            case Event.TaskRecovered ignored -> null;
+            case Event.SpaceLow ignored -> null;
         };
     }
 }

@@ -24,7 +24,8 @@ final class PoolWait implements ForkJoinPool.ManagedBlocker {
     /** Waits up to a timeout for a future. Waits through interrupts, and preserves them. */
     static void await(CompletableFuture<?> future, long nanos) {
         PoolWait wait = new PoolWait(nanos);
-        CompletableFuture<?> unused = future.whenComplete((_, _) -> wait.done.countDown());
+        CompletableFuture<?> unused =
+                future.whenComplete((result, failure) -> wait.done.countDown());
         try {
             ForkJoinPool.managedBlock(wait);
         } catch (InterruptedException | RejectedExecutionException | OutOfMemoryError e) {

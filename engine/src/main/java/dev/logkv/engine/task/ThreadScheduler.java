@@ -98,7 +98,7 @@ public final class ThreadScheduler implements Scheduler {
     @Override
     public void assist(Runnable action) {
         if (threads.hasIdleCore()) {
-            var _ = start("assistant", () -> attempt(action));
+            var ignored = start("assistant", () -> attempt(action));
         }
     }
 

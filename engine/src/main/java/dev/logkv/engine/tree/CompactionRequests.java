@@ -114,7 +114,7 @@ final class CompactionRequests {
         request.answer.get();
         try {
             listener.progress(request.totalBytes, request.totalBytes);
-        } catch (RuntimeException _) {
+        } catch (RuntimeException ignored) {
             // It is too late to cancel, as ProgressListener specifies.
         }
     }

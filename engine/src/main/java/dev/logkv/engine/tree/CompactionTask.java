@@ -186,7 +186,7 @@ public final class CompactionTask implements Task {
         Garbage garbage = context.garbage().measure(nowMillis, isUrgent, control);
         StepContext step = stepContext(nowMillis, control);
         if (containment.announce()) {
-            var _ = active.trySeal(false);
+            var ignored = active.trySeal(false);
         }
         try {
             long next = maintain(step, input(step, garbage, pressure, mayRoll(pressure)));
@@ -359,7 +359,7 @@ public final class CompactionTask implements Task {
         manual = null;
         requests.finish(run.request, null);
         if (run.isFull() && prepareEdit(step)) {
-            var _ = install(Compactor.abandonBottomCompaction(step.version()));
+            var ignored = install(Compactor.abandonBottomCompaction(step.version()));
         }
         return AT_ONCE;
     }
@@ -376,7 +376,7 @@ public final class CompactionTask implements Task {
                         : step.tools().underLoad(context.diskBudget().tableBytes());
         Outcome outcome = tools.compactor().execute(plan, step);
         if (outcome != null) {
-            var _ = install(outcome.equals(Outcome.NONE) ? null : outcome);
+            var ignored = install(outcome.equals(Outcome.NONE) ? null : outcome);
             if (plan instanceof Plan.OfCompaction done && done.target().level() == Version.BOTTOM) {
                 compactedScans = scans();
             }

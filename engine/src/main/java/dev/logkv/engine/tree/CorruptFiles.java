@@ -67,7 +67,7 @@ public final class CorruptFiles {
     /** Records corruption that was encountered; returns whether it is new. Does not block. */
     boolean suspect(LogKVException.Corruption cause) {
         boolean isNew =
-                reported.computeIfAbsent(cause.file(), _ -> ConcurrentHashMap.newKeySet())
+                reported.computeIfAbsent(cause.file(), ignored -> ConcurrentHashMap.newKeySet())
                         .add(cause.offset());
         if (isNew) {
             suspects.put(cause.file(), cause);
@@ -94,7 +94,7 @@ public final class CorruptFiles {
                 Table table = open.apply(meta.number());
                 if (suspects.remove(table.name()) != null
                         || (isIsolated && !examined.contains(meta.number()))) {
-                    tables.compute(meta.number(), (_, _) -> CorruptTable.examine(table));
+                    tables.compute(meta.number(), (ignored, unused) -> CorruptTable.examine(table));
                     examined.add(meta.number());
                 }
                 known.tables().computeIfAbsent(meta.number(), tables::get);
@@ -179,7 +179,7 @@ public final class CorruptFiles {
         List<KeySpan> inTables = List.of();
         try {
             inTables = spans.get();
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             problem += "; the bucket catalog is corrupt, so close the store and repair it";
         }
         List<Stats.CorruptRange> ranges =

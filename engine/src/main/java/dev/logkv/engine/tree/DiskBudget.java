@@ -208,7 +208,7 @@ public final class DiskBudget implements SegmentSupply.Space {
      * either; the loan ends once the store can delete and compact without it.
      */
     private long reservedByQuota() throws IOException {
-        if (!(directory instanceof QuotaDirectory(_, Quota quota))) {
+        if (!(directory instanceof QuotaDirectory(var ignored, Quota quota))) {
             return 0;
         }
         long relocation = sizes().relocationBytes();

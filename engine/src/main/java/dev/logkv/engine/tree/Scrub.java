@@ -128,7 +128,7 @@ final class Scrub {
                 }
                 return reached - remainder.from();
             }
-        } catch (LogKVException.Corruption | IOException | InternalError _) {
+        } catch (LogKVException.Corruption | IOException | InternalError ignored) {
             // the examination tells corruption from an unreadable page and a passing failure
         }
         try {

@@ -262,7 +262,7 @@ public final class TableSet implements OpenFiles {
     public synchronized TableRun[] runs(Version version) {
         long flushed = version.log().firstSequence() - 1;
         LongUnaryOperator zeroedUpTo =
-                number -> flushedWhenShown.computeIfAbsent(number, _ -> flushed);
+                number -> flushedWhenShown.computeIfAbsent(number, ignored -> flushed);
         return version.runs().stream()
                 .map(run -> new TableRun(run, this::table, zeroedUpTo))
                 .toArray(TableRun[]::new);
@@ -429,7 +429,7 @@ public final class TableSet implements OpenFiles {
                 reclaimer.retire(before.memtables()[i], before.segments()[i], false);
             }
         }
-        update(state, reclaimer, _ -> next);
+        update(state, reclaimer, ignored -> next);
         updateResidency();
     }
 

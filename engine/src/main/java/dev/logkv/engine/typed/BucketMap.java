@@ -75,7 +75,7 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
     @Override
     public @Nullable V replace(K key, V value) {
         requireNonNull(value);
-        return bucket.replace(encodeWithin(key), _ -> true, value);
+        return bucket.replace(encodeWithin(key), ignored -> true, value);
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
     @Override
     public @Nullable V remove(Object key) {
         byte[] bytes = bucket.encode(key);
-        return range.contains(bytes) ? bucket.replace(bytes, _ -> true, null) : null;
+        return range.contains(bytes) ? bucket.replace(bytes, ignored -> true, null) : null;
     }
 
     @Override
@@ -138,7 +138,7 @@ public final class BucketMap<K, V> extends MapNavigation<K, V> {
             K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         requireNonNull(value);
         requireNonNull(function);
-        return compute(key, (_, old) -> old == null ? value : function.apply(old, value));
+        return compute(key, (ignored, old) -> old == null ? value : function.apply(old, value));
     }
 
     @Override

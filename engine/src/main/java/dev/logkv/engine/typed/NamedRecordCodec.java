@@ -96,7 +96,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return new ComponentCodecs(
                 lookup,
                 given,
-                (_, type, codecs) -> new NamedRecordCodec<>(lookup, type, codecs, Map.of()));
+                (ignored, type, codecs) -> new NamedRecordCodec<>(lookup, type, codecs, Map.of()));
     }
 
     List<String> names() {

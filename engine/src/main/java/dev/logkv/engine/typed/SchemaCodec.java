@@ -190,6 +190,7 @@ public final class SchemaCodec {
     }
 
     private Frame frame(Schema schema) {
-        return Frame.of(Codec.<Object>of(_ -> new byte[0], bytes -> read(schema, bytes)), false);
+        return Frame.of(
+                Codec.<Object>of(ignored -> new byte[0], bytes -> read(schema, bytes)), false);
     }
 }

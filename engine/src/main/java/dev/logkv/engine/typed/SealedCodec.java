@@ -44,7 +44,7 @@ public final class SealedCodec<T> implements Codec<T> {
                 throw new IllegalArgumentException(
                         "%s permits %s, which is not a record; pass a codec for the interface"
                                 .formatted(sealed.getTypeName(), each.getTypeName()));
-            } else if (classes.computeIfAbsent(each.getSimpleName(), _ -> each) != each) {
+            } else if (classes.computeIfAbsent(each.getSimpleName(), ignored -> each) != each) {
                 throw new IllegalArgumentException(
                         "%s has two records named %s; rename one"
                                 .formatted(type.getTypeName(), each.getSimpleName()));

@@ -85,14 +85,14 @@ public final class ManifestSalvage {
             case VersionChange.CutTable cut ->
                     tables.computeIfPresent(
                             cut.number(),
-                            (_, table) ->
+                            (ignored, table) ->
                                     table.cut(cut.from(), cut.cutEntries(), cut.cutReferences()));
             case VersionChange.MoveLog(LogAnchor moved) -> anchor = moved;
-            case VersionChange.AddRun _,
-                    VersionChange.RemoveRun _,
-                    VersionChange.MergeInto _,
-                    VersionChange.AddSegment _,
-                    VersionChange.Branch _ -> {}
+            case VersionChange.AddRun ignored -> {}
+            case VersionChange.RemoveRun ignored -> {}
+            case VersionChange.MergeInto ignored -> {}
+            case VersionChange.AddSegment ignored -> {}
+            case VersionChange.Branch ignored -> {}
         }
     }
 

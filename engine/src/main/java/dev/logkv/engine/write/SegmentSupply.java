@@ -237,7 +237,7 @@ public final class SegmentSupply implements Task {
     }
 
     private Ready awaitAsWriter(Answer<Ready> next) {
-        try (Stall _ = measures.stall(Cause.SEGMENT)) {
+        try (Stall ignored = measures.stall(Cause.SEGMENT)) {
             return next.await(signal);
         }
     }

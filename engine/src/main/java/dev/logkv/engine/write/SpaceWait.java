@@ -113,7 +113,7 @@ public final class SpaceWait {
     long retry(LogKVException.OutOfSpace refusal, LongSupplier write) {
         long deadline = scheduler.millis() + timeout.toMillis();
         LogKVException.OutOfSpace last = refusal;
-        try (Stall _ = measures.stall(Cause.SPACE)) {
+        try (Stall ignored = measures.stall(Cause.SPACE)) {
             while (last.getCause() == null && await(deadline - scheduler.millis())) {
                 try {
                     return write.getAsLong();

@@ -93,7 +93,7 @@ public final class StarvationGuard {
         }
 
         private void await() {
-            try (Stall _ = measures.stall(Cause.PRECEDENCE)) {
+            try (Stall ignored = measures.stall(Cause.PRECEDENCE)) {
                 long left = endMillis - scheduler.millis();
                 while (!scheduler.await(ended, Math.max(1, left)) && !isOver()) {
                     left = POLL_MILLIS;

@@ -257,7 +257,7 @@ public final class Throttle {
             withheld = wait;
             withheldMillis = scheduler.millis();
             Stall stall = measures.stall(cause());
-            var _ = wait.whenComplete((_, _) -> stall.close());
+            var unused = wait.whenComplete((result, failure) -> stall.close());
         }
         return Math.max(0, stallTimeout.toMillis() - (scheduler.millis() - withheldMillis));
     }
@@ -280,7 +280,7 @@ public final class Throttle {
         if (wait != null) {
             Cause cause = cause();
             long millis = isDeferred ? withhold(wait) : stallTimeout.toMillis();
-            try (Stall _ = isDeferred ? null : measures.stall(cause)) {
+            try (Stall ignored = isDeferred ? null : measures.stall(cause)) {
                 if (!scheduler.await(wait, millis)) {
                     measures.writeRefused();
                     throw tooLong(cause);
@@ -338,7 +338,7 @@ public final class Throttle {
                 defer(nanos);
                 measures.addStall(cause, nanos);
             } else {
-                try (Stall _ = measures.stall(cause)) {
+                try (Stall ignored = measures.stall(cause)) {
                     scheduler.pause(nanos);
                 }
             }

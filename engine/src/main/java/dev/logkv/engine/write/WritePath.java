@@ -199,7 +199,7 @@ public final class WritePath {
         }
         if (!lock.tryLock()) {
             StackHeadroom.check(); // the first stall initializes classes
-            try (Stall _ = measures.stall(Cause.LOCK)) {
+            try (Stall ignored = measures.stall(Cause.LOCK)) {
                 lock.lock();
             }
         }

@@ -162,10 +162,10 @@ class DiskFileSystemTest {
         assumePosix();
         Path parent = Files.createDirectory(temp.resolve("parent"));
         Path made = Files.createDirectory(parent.resolve("made"));
-        assertThat(DiskFileSystem.keeperOfLink(made, _ -> true)).isEqualTo(parent);
+        assertThat(DiskFileSystem.keeperOfLink(made, ignored -> true)).isEqualTo(parent);
         assertThat(DiskFileSystem.keeperOfLink(made, made::equals)).isEqualTo(made);
-        assertThat(DiskFileSystem.keeperOfLink(made, _ -> false)).isNull();
-        assertThat(DiskFileSystem.keeperOfLink(temp.getRoot(), _ -> true)).isNull();
+        assertThat(DiskFileSystem.keeperOfLink(made, ignored -> false)).isNull();
+        assertThat(DiskFileSystem.keeperOfLink(temp.getRoot(), ignored -> true)).isNull();
     }
 
     /** An administrator who inspects a service's store must not lock the service out. */

@@ -19,7 +19,8 @@ class HealthTest {
 
     private final Logger logger = Logger.getLogger("dev.logkv");
 
-    private final Health health = new Health(new Events(_ -> {}, new ThreadScheduler("test-")));
+    private final Health health =
+            new Health(new Events(ignored -> {}, new ThreadScheduler("test-")));
 
     @BeforeEach
     void logNothing() {

@@ -83,7 +83,7 @@ class ScanCacheTest {
         } else if (choice < 650) {
             db.delete(key(id));
         } else if (choice < 800) {
-            var _ = db.takeFirst(range);
+            var ignored = db.takeFirst(range);
         } else if (choice < 880) {
             other.put(key(id), value);
         } else if (choice < 992) {

@@ -108,7 +108,7 @@ final class EventsTest {
     @Test
     void fire_logThrows_theListenerHearsOfItAllTheSame() {
         logger.setFilter(
-                _ -> {
+                ignored -> {
                     throw new OutOfMemoryError("injected");
                 });
         try {
@@ -182,13 +182,13 @@ final class EventsTest {
         CountDownLatch release = new CountDownLatch(1);
         Semaphore told = new Semaphore(0);
         logger.setFilter(
-                _ -> {
+                ignored -> {
                     called.countDown();
                     awaitOrFail(release);
                     return true;
                 });
         try {
-            Events events = events(_ -> told.release());
+            Events events = events(ignored -> told.release());
             events.fire(fault);
             called.await();
             for (int i = 0; i < CallbackDispatcher.WAITING_MAX + 5; i++) {
@@ -229,7 +229,7 @@ final class EventsTest {
     void await_listenerDoesNotReturn_endsAtTheLimitAndKeepsTheInterruptFlag() {
         CountDownLatch release = new CountDownLatch(1);
         Events events =
-                new Events(_ -> awaitOrFail(release), new ThreadScheduler("logkv-test-"), 0);
+                new Events(ignored -> awaitOrFail(release), new ThreadScheduler("logkv-test-"), 0);
         events.fire(news);
 
         Thread.currentThread().interrupt();

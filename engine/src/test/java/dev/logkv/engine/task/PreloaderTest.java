@@ -111,7 +111,7 @@ final class PreloaderTest {
         var engine = new FreshEngine(); // not closed: its threads may still load classes
         Method open = engine.loadClass(LogKV.class.getName()).getMethod("open", Path.class);
 
-        try (var _ = (AutoCloseable) open.invoke(null, store)) {
+        try (var ignored = (AutoCloseable) open.invoke(null, store)) {
             // Loading Rows is not enough. Only its static initializer loads this codec.
             assertThat(engine.hasLoaded(RecordCodec.class)).isEqualTo(isTyped);
         }

@@ -38,7 +38,7 @@ final class SupervisorThreadsTest {
         Supervisor supervisor =
                 new Supervisor(
                         scheduler,
-                        new Events(_ -> {}, scheduler),
+                        new Events(ignored -> {}, scheduler),
                         new RetryPolicy(1, 1, 1, 0),
                         (task, cause) -> givenUp.complete(task + ": " + cause.getMessage()));
         supervisor.supervise(
@@ -72,9 +72,9 @@ final class SupervisorThreadsTest {
         supervisor[0] =
                 new Supervisor(
                         scheduler,
-                        new Events(_ -> {}, scheduler),
+                        new Events(ignored -> {}, scheduler),
                         RetryPolicy.DEFAULT,
-                        (_, cause) -> {
+                        (ignored, cause) -> {
                             throw new AssertionError(cause);
                         });
         CompletableFuture<Void> ready = new CompletableFuture<>();

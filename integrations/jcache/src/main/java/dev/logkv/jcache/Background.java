@@ -36,7 +36,7 @@ final class Background {
         try {
             handler.accept(failure);
             return true;
-        } catch (OutOfMemoryError _) {
+        } catch (OutOfMemoryError ignored) {
             return false;
         }
     }

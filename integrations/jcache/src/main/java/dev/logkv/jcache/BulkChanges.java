@@ -73,7 +73,7 @@ final class BulkChanges<K, V> {
     /** Removes an entry whose key cannot be passed to the writer and the listeners. */
     private void removeUnreadable(byte[] id, CacheException cause) {
         long start = entries.statistics().start();
-        try (KeyLocks.Held _ = entries.content().lock(id)) {
+        try (KeyLocks.Held ignored = entries.content().lock(id)) {
             entries.content().delete(id);
         }
         entries.statistics().countRemoval(start);

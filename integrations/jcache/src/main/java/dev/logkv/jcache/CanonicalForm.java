@@ -93,7 +93,7 @@ final class CanonicalForm {
     static byte[] of(Object key, Codec<Object> serialization) {
         try {
             return new CanonicalForm(serialization).encode(key, 0);
-        } catch (TooLarge _) {
+        } catch (TooLarge ignored) {
             return node('X', List.of(serialization.encode(key)));
         }
     }
@@ -105,7 +105,7 @@ final class CanonicalForm {
         return switch (part) {
             case null -> node('N', List.of());
             case Enum<?> constant -> value(constant.getDeclaringClass(), constant.name());
-            case Object _ when TEXTUAL.contains(part.getClass()) ->
+            case Object ignored when TEXTUAL.contains(part.getClass()) ->
                     value(part.getClass(), part.toString());
             case Object[] array -> node('A', encodeAll(Arrays.asList(array), depth));
             case List<?> list when HAS_STANDARD_EQUALS.get(list.getClass()) ->

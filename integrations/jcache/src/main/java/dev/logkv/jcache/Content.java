@@ -367,7 +367,7 @@ final class Content {
 
     /** Deletes an expired kept entry without notifying listeners. */
     void deleteExpired(byte[] key, long nowMillis) {
-        try (KeyLocks.Held _ = lock(key)) {
+        try (KeyLocks.Held ignored = lock(key)) {
             Stored stored = find(key);
             if (stored != null && stored.hasExpired(nowMillis)) {
                 delete(key);

@@ -37,7 +37,7 @@ final class Expirer {
         if (content.hasKept() && isRunning.compareAndSet(false, true)) {
             try {
                 Runnable task = Background.logged("cannot scan for expired entries", this::expire);
-                var _ = worker.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+                var ignored = worker.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
             } catch (OutOfMemoryError e) {
                 isRunning.set(false);
                 throw e;

@@ -93,7 +93,7 @@ final class KeyEquality {
             return Objects.deepEquals(key, decoder.apply(other))
                     ? Outcome.EQUAL
                     : Outcome.DIFFERENT;
-        } catch (RuntimeException _) {
+        } catch (RuntimeException ignored) {
             return Outcome.UNKNOWN;
         }
     }

@@ -18,7 +18,7 @@ final class KeyLocks {
         Lock lock =
                 locks.compute(
                         name,
-                        (_, present) -> {
+                        (ignored, present) -> {
                             Lock used = present == null ? new Lock() : present;
                             used.users++;
                             return used;
@@ -29,7 +29,8 @@ final class KeyLocks {
 
     private void unlock(Held held) {
         held.lock.unlock();
-        locks.compute(held.name, (_, lock) -> lock == null || --lock.users == 0 ? null : lock);
+        locks.compute(
+                held.name, (ignored, lock) -> lock == null || --lock.users == 0 ? null : lock);
     }
 
     private static final class Lock extends ReentrantLock {

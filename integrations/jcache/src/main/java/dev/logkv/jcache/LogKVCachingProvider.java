@@ -172,7 +172,7 @@ public final class LogKVCachingProvider implements CachingProvider {
 
     @Override
     public void close() {
-        closeAll(_ -> true);
+        closeAll(ignored -> true);
     }
 
     @Override

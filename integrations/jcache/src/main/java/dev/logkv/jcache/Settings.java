@@ -108,12 +108,15 @@ final class Settings {
     }
 
     private static String text(String name, Object value) {
-        return switch (value) {
-            case CharSequence _, Number _, Boolean _, Enum<?> _, Duration _ -> value.toString();
-            default ->
-                    throw new CacheException(
-                            "%s is a %s: must be text".formatted(name, value.getClass().getName()));
-        };
+        if (value instanceof CharSequence
+                || value instanceof Number
+                || value instanceof Boolean
+                || value instanceof Enum
+                || value instanceof Duration) {
+            return value.toString();
+        }
+        throw new CacheException(
+                "%s is a %s: must be text".formatted(name, value.getClass().getName()));
     }
 
     private static boolean isKnown(String name) {

@@ -224,7 +224,7 @@ final class Slot<K, V> implements AutoCloseable {
     private K keyCopy() {
         try {
             return entries.keys().decode(encoded);
-        } catch (CheckedCodec.Unreadable _) {
+        } catch (CheckedCodec.Unreadable ignored) {
             return key; // the serialization filter may reject key classes
         }
     }

@@ -127,7 +127,7 @@ class CallbacksTest {
 
         cache.invoke(
                 "k",
-                (entry, _) -> {
+                (entry, ignored) -> {
                     entry.setValue(entry.getValue() + 1);
                     return null;
                 });
@@ -148,7 +148,7 @@ class CallbacksTest {
 
         cache.invoke(
                 "k",
-                (entry, _) -> {
+                (entry, ignored) -> {
                     cache.clear();
                     entry.setValue("new");
                     return null;
@@ -167,7 +167,7 @@ class CallbacksTest {
                         () ->
                                 cache.invoke(
                                         "k",
-                                        (entry, _) -> {
+                                        (entry, ignored) -> {
                                             entry.setValue(1);
                                             return null;
                                         }))
@@ -180,8 +180,9 @@ class CallbacksTest {
         Cache<Object, Object> cache = overDatabase();
         database.rows.put("k", new ArrayList<>(List.of("apple")));
 
-        cache.invoke("absent", (entry, _) -> new Object[] {entry.getValue(), entry.getValue()});
-        cache.invoke("k", (entry, _) -> ((List<?>) entry.getValue()).removeFirst());
+        cache.invoke(
+                "absent", (entry, ignored) -> new Object[] {entry.getValue(), entry.getValue()});
+        cache.invoke("k", (entry, ignored) -> ((List<?>) entry.getValue()).removeFirst());
 
         assertThat(cache.get("k")).isEqualTo(List.of("apple"));
         assertThat(database.loads).hasValue(2);
@@ -194,7 +195,7 @@ class CallbacksTest {
         overDatabase()
                 .invoke(
                         "k",
-                        (entry, _) -> {
+                        (entry, ignored) -> {
                             entry.remove();
                             entry.setValue("new");
                             entry.remove();
@@ -239,7 +240,7 @@ class CallbacksTest {
     @Test
     void checkedExceptions_areWrapped() {
         Cache<Object, Object> cache = overDatabase();
-        CacheEntryCreatedListener<Object, Object> listener = _ -> throwChecked();
+        CacheEntryCreatedListener<Object, Object> listener = ignored -> throwChecked();
         cache.registerCacheEntryListener(
                 new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, true));
         assertThatThrownBy(() -> cache.put("heard", 1))
@@ -252,7 +253,7 @@ class CallbacksTest {
         assertThatThrownBy(loaded::get).hasCauseInstanceOf(CacheLoaderException.class);
         assertThatThrownBy(() -> cache.get("k")).isInstanceOf(CacheLoaderException.class);
         assertThatThrownBy(() -> cache.put("k", 1)).isInstanceOf(CacheWriterException.class);
-        assertThatThrownBy(() -> cache.invoke("k", (_, _) -> throwChecked()))
+        assertThatThrownBy(() -> cache.invoke("k", (ignored, unused) -> throwChecked()))
                 .isInstanceOf(EntryProcessorException.class);
     }
 

@@ -98,7 +98,7 @@ class ChangedClassTest {
             assertThat(cache.get(0)).isNull();
             assertThat(cache.getAll(Set.of(0, 1))).isEmpty();
             assertThat(cache.containsKey(0)).isFalse();
-            assertThat(cache.<Boolean>invoke(0, (entry, _) -> entry.exists())).isFalse();
+            assertThat(cache.<Boolean>invoke(0, (entry, ignored) -> entry.exists())).isFalse();
             assertThat(cache.replace(1, "new")).isFalse();
             assertThat(cache.putIfAbsent(2, "new")).isTrue();
             assertThat(cache.getAndPut(3, "new")).isNull();
@@ -134,12 +134,12 @@ class ChangedClassTest {
 
     @Test
     void keyOfLayout1WhoseClassHasChanged_doesNotBecomeAnotherKey() throws Exception {
-        Serialization codec = new Serialization(first, null, /* isForKeys= */ true, _ -> {});
+        Serialization codec = new Serialization(first, null, /* isForKeys= */ true, ignored -> {});
         try (LogKV store = LogKV.open(directory)) {
             store.bucket("shop").put(codec.encode(create("Item")), codec.encode("of 7 cents"));
         }
 
-        try (Warnings _ = new Warnings()) {
+        try (Warnings ignored = new Warnings()) {
             assertThat(
                             restart(second, "")
                                     .get(
@@ -175,7 +175,7 @@ class ChangedClassTest {
     @Test
     void unreadableKeys_areRemovedByRemoveAllAndByTheIterator() throws Exception {
         Cache<Object, Object> before = restart(first, "");
-        try (Warnings _ = new Warnings()) {
+        try (Warnings ignored = new Warnings()) {
             before.put(create("Gone"), 1);
             before.put(create("Plain"), 2);
             before.put(List.of(create("Gone")), 3);

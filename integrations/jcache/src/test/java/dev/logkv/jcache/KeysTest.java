@@ -273,7 +273,7 @@ class KeysTest {
             shared = new Object[] {shared, shared};
         }
         for (Object key : List.of(new Node(), new Node(shared))) {
-            try (Warnings _ = new Warnings()) {
+            try (Warnings ignored = new Warnings()) {
                 cache.put(key, 1);
 
                 assertThat(cache.get(key)).isEqualTo(1);

@@ -61,7 +61,9 @@ class ManyEntriesTest {
     void entryProcessors_haveAnEntryForThemselves() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<?> done :
-                    IntStream.range(0, 8).mapToObj(_ -> threads.submit(this::count)).toList()) {
+                    IntStream.range(0, 8)
+                            .mapToObj(ignored -> threads.submit(this::count))
+                            .toList()) {
                 done.get();
             }
         }
@@ -73,7 +75,7 @@ class ManyEntriesTest {
         for (int i = 0; i < 500; i++) {
             cache.invoke(
                     0,
-                    (entry, _) -> {
+                    (entry, ignored) -> {
                         entry.setValue(entry.exists() ? entry.getValue() + 1 : 1);
                         return null;
                     });

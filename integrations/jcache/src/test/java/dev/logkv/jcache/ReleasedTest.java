@@ -53,8 +53,9 @@ class ReleasedTest {
             CacheManager manager = provider.getCacheManager(directory.toUri(), null);
             manager.createCache("serialized", new MutableConfiguration<>()).putAll(OBJECTS);
             manager.createCache("coded", coded()).put("btc", 4411L);
-            manager.createCache("lasting", watched(CENTURY, _ -> {})).put("btc", 1L);
-            manager.createCache("expired", watched(new Duration(TimeUnit.SECONDS, 5), _ -> {}))
+            manager.createCache("lasting", watched(CENTURY, ignored -> {})).put("btc", 1L);
+            manager.createCache(
+                            "expired", watched(new Duration(TimeUnit.SECONDS, 5), ignored -> {}))
                     .put("btc", 2L);
         }
         GoldenArchive.pack(directory, Path.of(args[0]));
@@ -84,7 +85,7 @@ class ReleasedTest {
                     .extracting(Cache.Entry::getKey)
                     .containsExactlyInAnyOrderElementsOf(OBJECTS.keySet());
             assertThat(manager.createCache("coded", coded()).get("btc")).isEqualTo(4411);
-            assertThat(manager.createCache("lasting", watched(CENTURY, _ -> {})).get("btc"))
+            assertThat(manager.createCache("lasting", watched(CENTURY, ignored -> {})).get("btc"))
                     .isEqualTo(1);
 
             CompletableFuture<String> heard = new CompletableFuture<>();

@@ -150,7 +150,7 @@ class SizeBoundTest {
 
     @Test
     void expiryIndex_staysWithinTheBoundToo() {
-        CacheEntryExpiredListener<Integer, byte[]> listener = _ -> {};
+        CacheEntryExpiredListener<Integer, byte[]> listener = ignored -> {};
         Cache<Integer, byte[]> cache =
                 oneMegabyte(
                         coded().setExpiryPolicyFactory(

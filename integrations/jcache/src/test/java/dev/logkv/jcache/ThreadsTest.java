@@ -48,7 +48,7 @@ class ThreadsTest {
         String read =
                 names.invoke(
                         "btc",
-                        (entry, _) -> {
+                        (entry, ignored) -> {
                             String value = entry.getValue();
                             names.clear();
                             return value;

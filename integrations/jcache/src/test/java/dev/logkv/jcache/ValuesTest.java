@@ -45,7 +45,7 @@ class ValuesTest {
                         ValuesTest.class.getClassLoader(),
                         /* filter= */ null,
                         /* isForKeys= */ false,
-                        _ -> {}));
+                        ignored -> {}));
     }
 
     @Test

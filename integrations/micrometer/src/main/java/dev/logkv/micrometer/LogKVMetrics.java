@@ -247,8 +247,8 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                     FunctionTimer.builder(
                                     name,
                                     figures,
-                                    _ -> latency.apply(figures.latest()).count(),
-                                    _ -> latency.apply(figures.latest()).totalNanos(),
+                                    ignored -> latency.apply(figures.latest()).count(),
+                                    ignored -> latency.apply(figures.latest()).totalNanos(),
                                     TimeUnit.NANOSECONDS)
                             .description(description)
                             .tags(tags)
@@ -259,7 +259,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                                         name + ".percentile",
                                         figures,
                                         TimeUnit.NANOSECONDS,
-                                        _ -> figures.recent(latency, phi * 100))
+                                        ignored -> figures.recent(latency, phi * 100))
                                 .description("Latency percentile over the last one to two minutes")
                                 .tags(tags)
                                 .tag("phi", Double.toString(phi))
@@ -273,8 +273,8 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                     FunctionTimer.builder(
                                     "logkv.stalls",
                                     figures,
-                                    _ -> stalls.apply(figures).count(),
-                                    _ -> stalls.apply(figures).totalNanos(),
+                                    ignored -> stalls.apply(figures).count(),
+                                    ignored -> stalls.apply(figures).totalNanos(),
                                     TimeUnit.NANOSECONDS)
                             .description("Write stalls and other waits of writers, by cause")
                             .tags(tags)
@@ -296,7 +296,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                 String description,
                 ToDoubleFunction<Figures> value) {
             add(
-                    Gauge.builder(name, figures, _ -> value.applyAsDouble(figures))
+                    Gauge.builder(name, figures, ignored -> value.applyAsDouble(figures))
                             .baseUnit(unit)
                             .description(description)
                             .tags(tags)
@@ -310,7 +310,7 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
                 ToDoubleFunction<Stats> value) {
             add(
                     FunctionCounter.builder(
-                                    name, figures, _ -> value.applyAsDouble(figures.stats()))
+                                    name, figures, ignored -> value.applyAsDouble(figures.stats()))
                             .baseUnit(unit)
                             .description(description)
                             .tags(tags)

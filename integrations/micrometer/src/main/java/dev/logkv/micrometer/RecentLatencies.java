@@ -24,7 +24,8 @@ final class RecentLatencies {
     /** Runs a task once, after {@link #TIMER_SECONDS}, without a thread for each store. */
     static final Consumer<Runnable> COMMON_TIMER =
             task -> {
-                var _ = ForkJoinPool.commonPool().schedule(task, TIMER_SECONDS, TimeUnit.SECONDS);
+                var ignored =
+                        ForkJoinPool.commonPool().schedule(task, TIMER_SECONDS, TimeUnit.SECONDS);
             };
 
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -95,7 +96,7 @@ final class RecentLatencies {
     private synchronized Latency diskReads() {
         try {
             return store.stats().cache().diskReads();
-        } catch (LogKVException _) {
+        } catch (LogKVException ignored) {
             return samples.getLast().diskReads();
         }
     }

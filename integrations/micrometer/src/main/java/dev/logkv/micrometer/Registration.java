@@ -55,7 +55,7 @@ final class Registration {
         Registration previous;
         List<Registration> others;
         synchronized (LATEST) {
-            var byTags = LATEST.computeIfAbsent(registry, _ -> new HashMap<>());
+            var byTags = LATEST.computeIfAbsent(registry, ignored -> new HashMap<>());
             byTags.values().removeIf(held -> held.refersTo(null));
             others =
                     byTags.values().stream()

@@ -245,7 +245,7 @@ final class CrashImages {
         Map<Object, String> names = new HashMap<>();
         for (int i = 0; i < pending.size(); i++) {
             for (Object key : groupsOf(pending.get(i))) {
-                groups.computeIfAbsent(key, _ -> new BitSet()).set(i);
+                groups.computeIfAbsent(key, ignored -> new BitSet()).set(i);
                 names.putIfAbsent(key, "group" + i);
             }
         }
@@ -366,9 +366,9 @@ final class CrashImages {
         BitSet allButLast = copy(all);
         allButLast.clear(Math.max(0, bytes.length() - 1));
         return List.of(
-                new Family(1, _ -> new PowerLoss("zeros", structure, null, false)),
-                new Family(1, _ -> new PowerLoss("stale", structure, null, true)),
-                new Family(1, _ -> new PowerLoss("stale-end", allButLast, null, true)));
+                new Family(1, ignored -> new PowerLoss("zeros", structure, null, false)),
+                new Family(1, ignored -> new PowerLoss("stale", structure, null, true)),
+                new Family(1, ignored -> new PowerLoss("stale-end", allButLast, null, true)));
     }
 
     private static CrashState survived(String name, BitSet operations) {

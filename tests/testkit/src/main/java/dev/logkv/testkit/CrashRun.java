@@ -99,7 +99,7 @@ public final class CrashRun {
                 boundary -> {
                     if (failure == null) {
                         boundary.images(history.obligations())
-                                .takeWhile(_ -> failure == null)
+                                .takeWhile(ignored -> failure == null)
                                 .forEach(
                                         image ->
                                                 check(

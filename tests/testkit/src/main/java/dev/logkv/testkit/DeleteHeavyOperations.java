@@ -80,7 +80,7 @@ public final class DeleteHeavyOperations implements OperationStream {
             if (dice < 36) {
                 return change();
             } else if (dice < 66) {
-                return new StoreOperation.Steps(times(random.nextInt(1, 6), _ -> reading()));
+                return new StoreOperation.Steps(times(random.nextInt(1, 6), ignored -> reading()));
             } else if (dice < 72) {
                 return lookAhead();
             } else if (dice < 78) {
@@ -152,7 +152,7 @@ public final class DeleteHeavyOperations implements OperationStream {
             int middle = key();
             return times(
                     random.nextInt(5, 90),
-                    _ -> {
+                    ignored -> {
                         int from = nested ? middle - random.nextInt(30) : key();
                         int to = (nested ? middle + random.nextInt(30) : from) + 1;
                         return random.nextInt(4) == 0
@@ -186,7 +186,8 @@ public final class DeleteHeavyOperations implements OperationStream {
         }
 
         private StoreOperation load() {
-            return new StoreOperation.LoadAll(bucket, times(random.nextInt(1, 9), _ -> put(key())));
+            return new StoreOperation.LoadAll(
+                    bucket, times(random.nextInt(1, 9), ignored -> put(key())));
         }
 
         /** Scans dead keys, revives one, perhaps moves it to a table, and scans again. */
@@ -223,7 +224,7 @@ public final class DeleteHeavyOperations implements OperationStream {
 
         /** Reads at a later time, and reads the same again when the clock has gone back. */
         private StoreOperation lookAhead() {
-            List<Reading> readings = times(random.nextInt(1, 4), _ -> reading());
+            List<Reading> readings = times(random.nextInt(1, 4), ignored -> reading());
             return steps(
                     new StoreOperation.ReadLater(random.nextInt(2 * TTL_MILLIS_MAX), readings),
                     new StoreOperation.Steps(readings));
@@ -272,7 +273,7 @@ public final class DeleteHeavyOperations implements OperationStream {
                 return new StoreOperation.RunWith(
                         random.nextBoolean() ? Work.COMPACT : Work.FLUSH,
                         random.nextInt(RandomOperations.BOUNDARIES),
-                        times(6, _ -> reading()));
+                        times(6, ignored -> reading()));
             } else if (dice < 65) {
                 return new StoreOperation.GiveTurns(random.nextInt(1, 12));
             } else if (dice < 90) {

@@ -30,7 +30,8 @@ final class GoldenModel {
 
     private NavigableMap<byte[], Entry> bucket(String name) {
         return buckets.computeIfAbsent(
-                name.getBytes(StandardCharsets.UTF_8), _ -> new TreeMap<>(Arrays::compareUnsigned));
+                name.getBytes(StandardCharsets.UTF_8),
+                ignored -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
     void put(String bucket, byte[] key, byte[] value, boolean ages) {

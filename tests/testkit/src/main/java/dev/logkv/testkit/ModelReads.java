@@ -38,7 +38,7 @@ final class ModelReads {
             case StoreOperation.GetAll(int bucket, List<Integer> several) ->
                     getAll(bucket, several.stream().map(keys::at).toList());
             case StoreOperation.Scan(int bucket, RangeShape range) -> scan(bucket, range);
-            case StoreOperation.ListBuckets _ -> checkNames();
+            case StoreOperation.ListBuckets ignored -> checkNames();
             case StoreOperation.ReadLater(long millis, List<Reading> readings) ->
                     readLater(millis, readings);
             case Viewing viewing -> views.apply(viewing);

@@ -76,15 +76,15 @@ public final class ModelRun {
             case StoreOperation.Following following -> follower.apply(following);
             case Writing writing -> writes.apply(writing);
             case Reading reading -> reads.apply(reading);
-            case StoreOperation.Sync _ -> sync();
+            case StoreOperation.Sync ignored -> sync();
             case StoreOperation.Run(Work work) -> run(work);
             case StoreOperation.RunWith(Work work, int boundary, List<Reading> readings) ->
                     runWith(work, boundary, readings);
             case StoreOperation.GiveTurns(int turns) -> home.giveTurns(turns);
-            case StoreOperation.ReadStats _ -> stats.check();
+            case StoreOperation.ReadStats ignored -> stats.check();
             case StoreOperation.ClockJump(long millis) -> jump(millis);
             case StoreOperation.Advance(long millis) -> home.advance(millis);
-            case StoreOperation.Reopen _ -> reopen();
+            case StoreOperation.Reopen ignored -> reopen();
             case StoreOperation.Kill(Work work, int boundary) -> kill(work, boundary);
             case StoreOperation.PowerLoss(Work work, int boundary, int choice) ->
                     losePower(work, boundary, choice);

@@ -69,7 +69,9 @@ final class ModelWrites {
     }
 
     private static boolean isLimited(Change change) {
-        return change instanceof StoreOperation.DeleteRange(_, RangeShape range, _)
+        return change
+                        instanceof
+                        StoreOperation.DeleteRange(var ignored, RangeShape range, var unused)
                 && range.limit() != Long.MAX_VALUE;
     }
 
@@ -80,7 +82,7 @@ final class ModelWrites {
         byte[] key = key(change);
         byte[] value = value(change);
         switch (change) {
-            case StoreOperation.Put _ -> {
+            case StoreOperation.Put ignored -> {
                 if (shortForm) {
                     bucket.put(key, value);
                 } else {
@@ -95,7 +97,7 @@ final class ModelWrites {
                     bucket.put(key, value, ttl, durability);
                 }
             }
-            case StoreOperation.Delete _ -> {
+            case StoreOperation.Delete ignored -> {
                 if (shortForm) {
                     bucket.delete(key);
                 } else {
@@ -207,7 +209,7 @@ final class ModelWrites {
         byte[] value = value(change);
         boolean shortForm = change.bucket() == 0 && key.length % 2 == 0;
         switch (change) {
-            case StoreOperation.Put _ -> {
+            case StoreOperation.Put ignored -> {
                 if (shortForm) {
                     batch.put(key, value);
                 } else {
@@ -222,7 +224,7 @@ final class ModelWrites {
                     batch.put(bucket, key, value, ttl);
                 }
             }
-            case StoreOperation.Delete _ -> {
+            case StoreOperation.Delete ignored -> {
                 if (shortForm) {
                     batch.delete(key);
                 } else {
@@ -260,11 +262,11 @@ final class ModelWrites {
     private void changeModel(Change change) {
         int bucket = session.handleIn(change.bucket()).model();
         switch (change) {
-            case StoreOperation.Put _ ->
+            case StoreOperation.Put ignored ->
                     model.put(bucket, key(change), value(change), ModelStore.NEVER);
             case StoreOperation.PutExpiring put ->
                     model.put(bucket, key(put), value(put), session.now() + put.ttlMillis());
-            case StoreOperation.Delete _ -> model.delete(bucket, key(change));
+            case StoreOperation.Delete ignored -> model.delete(bucket, key(change));
             case StoreOperation.DeleteRange delete ->
                     model.deleteRange(bucket, key -> delete.range().contains(key, keys));
         }
@@ -284,7 +286,7 @@ final class ModelWrites {
             case StoreOperation.Put put -> keys.at(put.key()).clone();
             case StoreOperation.PutExpiring put -> keys.at(put.key()).clone();
             case StoreOperation.Delete delete -> keys.at(delete.key()).clone();
-            case StoreOperation.DeleteRange _ -> new byte[0];
+            case StoreOperation.DeleteRange ignored -> new byte[0];
         };
     }
 
@@ -292,7 +294,8 @@ final class ModelWrites {
         return switch (change) {
             case StoreOperation.Put put -> value(put.valueBytes(), put.valueSeed());
             case StoreOperation.PutExpiring put -> value(put.valueBytes(), put.valueSeed());
-            case StoreOperation.Delete _, StoreOperation.DeleteRange _ -> new byte[0];
+            case StoreOperation.Delete ignored -> new byte[0];
+            case StoreOperation.DeleteRange ignored -> new byte[0];
         };
     }
 

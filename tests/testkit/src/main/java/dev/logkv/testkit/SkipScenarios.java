@@ -65,11 +65,11 @@ final class SkipScenarios extends KeyWindow {
                 new StoreOperation.Run(Work.COMPACT),
                 write(each(low, high, this::delete)),
                 scanWindow(),
-                write(times(4, _ -> put(key()))),
+                write(times(4, ignored -> put(key()))),
                 new StoreOperation.RunWith(
                         Work.COMPACT,
                         random.nextInt(2 * RandomOperations.BOUNDARIES),
-                        times(3, _ -> scanWindow())));
+                        times(3, ignored -> scanWindow())));
     }
 
     /** Each scan has to sort the range deletions that arrived since the previous one. */
@@ -80,7 +80,7 @@ final class SkipScenarios extends KeyWindow {
         for (int round = 0; round < 4; round++) {
             steps.add(
                     write(
-                            times(20, _ -> key()).stream()
+                            times(20, ignored -> key()).stream()
                                     .map(key -> deleteRange(key, clamp(key + 1)))
                                     .toList()));
             steps.add(scanWindow());

@@ -209,7 +209,7 @@ public final class SlowDisk {
         while (isHolding) {
             try {
                 wait();
-            } catch (InterruptedException _) {
+            } catch (InterruptedException ignored) {
                 isInterrupted = true;
             }
         }
@@ -233,7 +233,7 @@ public final class SlowDisk {
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (_, method, arguments) ->
+                        (ignored, method, arguments) ->
                                 handler.call(
                                         method, arguments == null ? new Object[0] : arguments)));
     }

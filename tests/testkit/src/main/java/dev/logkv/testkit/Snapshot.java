@@ -65,7 +65,7 @@ final class Snapshot {
         pending.sort(Comparator.comparingLong(PendingOperation::order));
         for (int i = 0; i < pending.size(); i++) {
             if (pending.get(i) instanceof OfFile operation) {
-                pendingOf.computeIfAbsent(operation.inode(), _ -> new BitSet()).set(i);
+                pendingOf.computeIfAbsent(operation.inode(), ignored -> new BitSet()).set(i);
             }
         }
     }
@@ -113,7 +113,7 @@ final class Snapshot {
 
     private SortedMap<String, Inode> entries(DirectoryEntries directory, CrashState state) {
         return switch (state) {
-            case Killed _ -> directory.current();
+            case Killed ignored -> directory.current();
             case PowerLoss loss -> {
                 SortedMap<String, Inode> entries = new TreeMap<>(directory.durable());
                 loss.survived().stream()
@@ -132,7 +132,7 @@ final class Snapshot {
     private Content content(Inode inode, CrashState state) {
         FileContents file = state(inode);
         return switch (state) {
-            case ProcessDeath _ -> file.observed();
+            case ProcessDeath ignored -> file.observed();
             case CutStore cut -> cutStore(inode, file.observed(), cut);
             case CutWrite cut -> cutWrite(inode, file.observed(), cut.bytes());
             case PowerLoss loss -> afterPowerLoss(inode, file.durable(), loss);

@@ -89,19 +89,20 @@ public final class StoreDriver {
             }
             case StoreAction.Create create -> createBucket(create.bucket());
             case StoreAction.Drop drop -> drop(drop.bucket());
-            case StoreAction.Sync _ -> {
+            case StoreAction.Sync ignored -> {
                 db().sync();
                 boundary("synced");
                 history.synced();
                 boundary("sync acknowledged");
             }
-            case StoreAction.Flush _ -> tidy("flushed", db()::flush);
-            case StoreAction.Compact _ -> tidy("compacted", db()::compact);
-            case StoreAction.Hold _ -> held.add(HeldSnapshot.take(db(), history.acknowledged()));
-            case StoreAction.Scan _ -> scan();
-            case StoreAction.Copy _ -> copy();
-            case StoreAction.Release _ -> release();
-            case StoreAction.Reopen _ -> {
+            case StoreAction.Flush ignored -> tidy("flushed", db()::flush);
+            case StoreAction.Compact ignored -> tidy("compacted", db()::compact);
+            case StoreAction.Hold ignored ->
+                    held.add(HeldSnapshot.take(db(), history.acknowledged()));
+            case StoreAction.Scan ignored -> scan();
+            case StoreAction.Copy ignored -> copy();
+            case StoreAction.Release ignored -> release();
+            case StoreAction.Reopen ignored -> {
                 close();
                 open();
             }

@@ -21,7 +21,7 @@ public interface WatchedLoads {
                 Proxy.newProxyInstance(
                         Directory.class.getClassLoader(),
                         new Class<?>[] {Directory.class},
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             if (method.getName().equals("load")
                                     && loads.load((long) arguments[2], (long) arguments[3])) {
                                 return true;

@@ -21,7 +21,7 @@ public final class DiskUse implements AutoCloseable {
 
     public DiskUse(Path directory) {
         this.directory = directory;
-        var _ =
+        var ignored =
                 sampler.scheduleWithFixedDelay(
                         this::peakBytes, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -21,7 +21,7 @@ class ShrinkerTest {
 
     @Test
     void shrink_whatNeverSucceeds_leavesNothing() {
-        assertThat(new Shrinker(1_000).shrink(HUNDRED, _ -> true)).isEmpty();
+        assertThat(new Shrinker(1_000).shrink(HUNDRED, ignored -> true)).isEmpty();
     }
 
     @Test

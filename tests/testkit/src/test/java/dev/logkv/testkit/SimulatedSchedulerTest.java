@@ -301,7 +301,7 @@ final class SimulatedSchedulerTest {
         AtomicReference<Throwable> thrown = new AtomicReference<>();
 
         Thread stranger = Thread.ofPlatform().name("stranger").unstarted(worker::wake);
-        stranger.setUncaughtExceptionHandler((_, t) -> thrown.set(t));
+        stranger.setUncaughtExceptionHandler((ignored, t) -> thrown.set(t));
         stranger.start();
         stranger.join();
 

@@ -132,7 +132,7 @@ public final class FinishedSegments {
             for (long number : numbers) {
                 directory.delete(SegmentFiles.name(number));
             }
-            loads.takeOver(_ -> false);
+            loads.takeOver(ignored -> false);
             return;
         }
         LogFiles files = LogFiles.of(directory);

@@ -220,7 +220,7 @@ public final class LogFollower implements AutoCloseable {
             RecordScanner again = new RecordScanner(bytes, last.header(), first.previousBytes());
             return reaches(again, last.scanner().end(), last.scanner().lastChecksum())
                     && reaches(again, first.previousBytes(), first.previousChecksum());
-        } catch (LogKVException.Corruption | InternalError _) {
+        } catch (LogKVException.Corruption | InternalError ignored) {
             return false; // the segment is flushed, so its file is no longer needed
         }
     }

@@ -166,7 +166,7 @@ public final class ValueSegments {
             ValueSegment segment = of(operation);
             try {
                 if (segment.cachedCopy(operation) == null) {
-                    var _ = segment.offsetOf(operation, true);
+                    var ignored = segment.offsetOf(operation, true);
                 }
             } finally {
                 checkNotRecycled(segment);

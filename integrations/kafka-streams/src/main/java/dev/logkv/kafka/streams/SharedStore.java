@@ -139,7 +139,7 @@ final class SharedStore {
         var unused =
                 shared.cleaner.scheduleWithFixedDelay(
                         shared::clean, CLEANING_SECONDS, CLEANING_SECONDS, TimeUnit.SECONDS);
-        var _ =
+        var ignored =
                 shared.cleaner.scheduleWithFixedDelay(
                         shared::sweep,
                         OpenCursors.SWEEP_SECONDS,

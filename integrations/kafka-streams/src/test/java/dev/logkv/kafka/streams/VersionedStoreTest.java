@@ -65,7 +65,7 @@ class VersionedStoreTest {
         for (int i = 0; i < OPERATIONS; i++) {
             Bytes key = key("k".repeat(1 + random.nextInt(4)));
             NavigableMap<Long, @Nullable String> versions =
-                    model.computeIfAbsent(key, _ -> new TreeMap<>());
+                    model.computeIfAbsent(key, ignored -> new TreeMap<>());
             // Whole seconds, so that some versions replace others.
             long time = Math.max(0, now + 1_000L * random.nextInt(-700, 20));
             if (random.nextInt(3) == 0) {

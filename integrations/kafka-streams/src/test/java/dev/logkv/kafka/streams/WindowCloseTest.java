@@ -139,7 +139,7 @@ class WindowCloseTest {
             StreamsBuilder builder = new StreamsBuilder();
             count(builder.<String, String>stream("in").groupByKey())
                     .toStream()
-                    .foreach((window, _) -> ends.add(window.window().end()));
+                    .foreach((window, ignored) -> ends.add(window.window().end()));
             Properties settings = new Properties();
             settings.put("application.id", "app");
             settings.put("state.dir", directory.toString());

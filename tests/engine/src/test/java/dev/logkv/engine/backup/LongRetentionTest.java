@@ -78,7 +78,7 @@ class LongRetentionTest {
         assertThat(bucket.objects.keySet().removeIf(name -> name.endsWith(".table"))).isTrue();
         listingMayEnd.release(2);
 
-        try (ContinuousBackup _ = Backup.in(slowToList()).start(store)) {
+        try (ContinuousBackup ignored = Backup.in(slowToList()).start(store)) {
             listingBegan.acquire(2);
         }
 
@@ -131,7 +131,7 @@ class LongRetentionTest {
     private BackupStorage slowToList() {
         return Interception.of(
                 BackupStorage.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("list") && arguments[0].equals("")) {
                         listingBegan.release();
                         listingMayEnd.acquire();

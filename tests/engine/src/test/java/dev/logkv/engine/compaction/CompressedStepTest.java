@@ -34,7 +34,7 @@ final class CompressedStepTest {
 
     @Test
     void merge_fewNewKeys_copiesTheOtherBlocks() throws IOException {
-        try (TreeFixture tree = tree(_ -> {})) {
+        try (TreeFixture tree = tree(ignored -> {})) {
             int blocks = fill(tree);
             long bytes = bytes(tree);
 
@@ -49,7 +49,7 @@ final class CompressedStepTest {
 
     @Test
     void merge_newKeysInMostBlocks_leavesNoSmallBlocks() throws IOException {
-        try (TreeFixture tree = tree(_ -> {})) {
+        try (TreeFixture tree = tree(ignored -> {})) {
             int blocks = fill(tree);
             flush(tree, IntStream.range(0, KEYS / 50).map(i -> 100 * i + 1));
             compressions.set(0);
@@ -63,13 +63,13 @@ final class CompressedStepTest {
 
     @Test
     void merge_mostTargetEntriesExpired_leavesNoSmallBlocks() throws IOException {
-        try (TreeFixture tree = tree(_ -> {})) {
+        try (TreeFixture tree = tree(ignored -> {})) {
             Source source = new Source();
             byte[] value = new byte[VALUE_BYTES];
             for (int key = 0; key < KEYS; key++) {
                 source.add(Written.expiring(place(key), ++sequence, value, key % 10 == 0 ? 9 : 1));
             }
-            var _ = tree.flush(source, new long[] {sequence}, 0);
+            var ignored = tree.flush(source, new long[] {sequence}, 0);
             int blocks = compressions.get();
             settle(tree, 0);
             flush(tree, IntStream.of(1));
@@ -83,7 +83,7 @@ final class CompressedStepTest {
 
     @Test
     void flush_withHelpers_writesTheSameTable() throws IOException {
-        long alone = flushedBytes(_ -> {});
+        long alone = flushedBytes(ignored -> {});
         AtomicInteger helped = new AtomicInteger();
         Executor atOnce =
                 action -> {
@@ -122,7 +122,7 @@ final class CompressedStepTest {
     }
 
     private void settle(TreeFixture tree, long nowMillis) throws IOException {
-        var _ =
+        var ignored =
                 tree.compact(
                         ManualCompaction.of(tree.version),
                         new long[] {sequence},
@@ -138,7 +138,7 @@ final class CompressedStepTest {
                     model.put(key, value);
                     source.add(Written.put(place(key), sequence, value));
                 });
-        var _ = tree.flush(source, new long[] {sequence}, 0);
+        var ignored = tree.flush(source, new long[] {sequence}, 0);
     }
 
     private void assertContent(TreeFixture tree) {

@@ -51,7 +51,7 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
                         0,
                         CAPACITY,
                         new Signal(),
-                        _ -> {});
+                        ignored -> {});
         finished.wants(CAPACITY);
         factory = new SegmentFactory(directory, 0, finished);
         recovered =

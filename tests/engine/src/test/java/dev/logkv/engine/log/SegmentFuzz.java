@@ -173,7 +173,7 @@ public final class SegmentFuzz {
                                         0,
                                         FIRST_BYTES,
                                         new Signal(),
-                                        _ -> {})),
+                                        ignored -> {})),
                         found)
                 .recover(STORE_ID, LogAnchor.FIRST, FIRST_BYTES, MILLIS)
                 .close();

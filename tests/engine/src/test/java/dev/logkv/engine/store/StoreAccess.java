@@ -101,7 +101,7 @@ public final class StoreAccess {
             implements QueuedWrite {
 
         Queued(PendingWrite write) {
-            this(write, write.answer().done().thenApply(_ -> write.answer().get()));
+            this(write, write.answer().done().thenApply(ignored -> write.answer().get()));
         }
 
         @Override

@@ -93,7 +93,7 @@ class ManifestCrashTest {
                 }
             }
             fs.assertNothingLeaked();
-            fs.onBoundary(_ -> {});
+            fs.onBoundary(ignored -> {});
             if (failure != null) {
                 throw new AssertionError(failure);
             }

@@ -59,7 +59,7 @@ public final class ManifestFuzz {
                 }
             }
             try (FuzzFiles copy = new FuzzFiles();
-                    ManifestFile _ =
+                    ManifestFile ignored =
                             ManifestFile.create(
                                     copy.directory(),
                                     stored.storeId(),

@@ -70,7 +70,7 @@ final class VersionModel {
             case VersionChange.RemoveRun(long id) ->
                     rows.stream().noneMatch(row -> row.run == id) && states.remove(id) != null;
             case VersionChange.MergeInto(long id, long into) ->
-                    states.computeIfPresent(id, (_, state) -> new RunState(state.level, into))
+                    states.computeIfPresent(id, (ignored, state) -> new RunState(state.level, into))
                             != null;
             case VersionChange.AddTable(long id, TableMeta table) -> {
                 boolean fits = states.containsKey(id) && find(id, table.number()) == null;

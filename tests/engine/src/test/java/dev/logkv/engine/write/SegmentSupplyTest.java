@@ -117,7 +117,7 @@ class SegmentSupplyTest {
                         0,
                         SEGMENT_BYTES,
                         new Signal(),
-                        _ -> {});
+                        ignored -> {});
         SegmentFactory factory = new SegmentFactory(directory, 0, finished);
         Measures measures = new Measures("store");
         return new SegmentSupply(

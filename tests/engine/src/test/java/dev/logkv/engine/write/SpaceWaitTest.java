@@ -96,7 +96,8 @@ class SpaceWaitTest {
     }
 
     private void mergesDo(Runnable action) {
-        Supervisor supervisor = new Supervisor(scheduler, told, RetryPolicy.DEFAULT, (_, _) -> {});
+        Supervisor supervisor =
+                new Supervisor(scheduler, told, RetryPolicy.DEFAULT, (ignored, unused) -> {});
         supervisor.supervise(
                 "merges",
                 () -> {

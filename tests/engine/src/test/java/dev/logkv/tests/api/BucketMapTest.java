@@ -72,12 +72,12 @@ class BucketMapTest {
     void mergeAndCompute_manyThreads_loseNothing() throws InterruptedException {
         ConcurrentNavigableMap<Integer, Long> map = counters();
         inThreads(
-                _ -> {
+                ignored -> {
                     for (int i = 0; i < CHANGES; i++) {
                         map.merge(1, 1L, Long::sum);
-                        map.compute(2, (_, old) -> old == null ? 1 : old + 1);
-                        map.computeIfAbsent(3, _ -> 0L);
-                        map.computeIfPresent(3, (_, old) -> old + 1);
+                        map.compute(2, (unused, old) -> old == null ? 1 : old + 1);
+                        map.computeIfAbsent(3, unused -> 0L);
+                        map.computeIfPresent(3, (unused, old) -> old + 1);
                     }
                 });
         long all = (long) THREADS * CHANGES;
@@ -201,8 +201,8 @@ class BucketMapTest {
         ConcurrentNavigableMap<Integer, Long> map = counters();
         map.put(1, 1L);
         ConcurrentNavigableMap<Integer, Long> part = map.tailMap(2);
-        assertThat(part.compute(1, (_, old) -> old)).isNull();
-        assertThat(part.computeIfPresent(1, (_, old) -> old + 1)).isNull();
+        assertThat(part.compute(1, (ignored, old) -> old)).isNull();
+        assertThat(part.computeIfPresent(1, (ignored, old) -> old + 1)).isNull();
         assertThat(part.remove(1)).isNull();
         assertThatThrownBy(() -> part.merge(1, 1L, Long::sum))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -48,7 +48,7 @@ class ExpiringUpdateTest {
                 List.of(
                         e -> db.add(KEY, 1, e),
                         e -> db.compareAndSet(KEY, db.get(KEY), ONE, e),
-                        e -> db.compute(KEY, _ -> ONE, e),
+                        e -> db.compute(KEY, ignored -> ONE, e),
                         e -> db.asMap(KeyCodec.ofString(), Codec.ofLong(), e).put("key", 1L),
                         e ->
                                 db.asMap(KeyCodec.ofString(), Codec.ofLong(), e)

@@ -89,7 +89,7 @@ class ExpiryClockTest {
 
         store.put(new byte[] {0}, VALUE, hour);
         store.write(batch -> batch.put(new byte[] {1}, VALUE, hour));
-        store.compute(new byte[] {2}, _ -> VALUE, Expiry.after(hour));
+        store.compute(new byte[] {2}, ignored -> VALUE, Expiry.after(hour));
         store.add(new byte[] {3}, 1, Expiry.after(hour));
         try (Transaction transaction = store.begin()) {
             transaction.put(new byte[] {4}, VALUE, hour);

@@ -11,7 +11,7 @@ record HastyScheduler(Scheduler delegate) implements Scheduler {
     @Override
     public Errand detach(String name, Runnable action) {
         Errand errand = delegate.detach(name, action);
-        return _ -> errand.await(0);
+        return ignored -> errand.await(0);
     }
 
     @Override

@@ -123,9 +123,9 @@ final class LargeNeighborTest {
     /** Measures the second call, because the first reads each large entry's key. */
     private static long allocatedBy(Supplier<@Nullable Object> read) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        var _ = read.get();
+        var ignored = read.get();
         long before = threads.getCurrentThreadAllocatedBytes();
-        var _ = read.get();
+        var unused = read.get();
         return threads.getCurrentThreadAllocatedBytes() - before;
     }
 

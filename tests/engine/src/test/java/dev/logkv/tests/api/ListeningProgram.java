@@ -52,9 +52,9 @@ final class ListeningProgram {
 
         static {
             LOGGER.setLevel(Level.FINE);
-            LOGGER.setFilter(_ -> false);
-            SOUND = LogKV.verify(directory, (_, _) -> {});
-            STORE = LogKV.open(directory, Options.builder().eventListener(_ -> {}).build());
+            LOGGER.setFilter(ignored -> false);
+            SOUND = LogKV.verify(directory, (ignored, unused) -> {});
+            STORE = LogKV.open(directory, Options.builder().eventListener(ignored -> {}).build());
         }
     }
 
@@ -63,7 +63,7 @@ final class ListeningProgram {
         Options options =
                 Options.builder()
                         .segmentBytes(Options.SEGMENT_BYTES_MIN)
-                        .eventListener(_ -> System.exit(EXIT_CODE))
+                        .eventListener(ignored -> System.exit(EXIT_CODE))
                         .build();
         LogKV store = LogKV.open(directory, options);
         Runtime.getRuntime().addShutdownHook(new Thread(store::close));

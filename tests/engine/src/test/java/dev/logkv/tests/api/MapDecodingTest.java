@@ -93,14 +93,14 @@ class MapDecodingTest {
                         m -> m.remove("m", 1L),
                         m -> m.replace("m", 1L),
                         m -> m.replace("m", 1L, 2L),
-                        m -> m.compute("m", (_, _) -> null),
+                        m -> m.compute("m", (ignored, unused) -> null),
                         m -> m.merge("m", 1L, Long::sum),
-                        m -> m.replaceAll((_, v) -> v),
+                        m -> m.replaceAll((ignored, v) -> v),
                         m -> m.pollLastEntry(),
                         m -> m.keySet().pollFirst(),
                         m -> m.keySet().remove("m"),
                         m -> m.values().remove(1L),
-                        m -> m.entrySet().removeIf(_ -> true));
+                        m -> m.entrySet().removeIf(ignored -> true));
         db.put(KEY, BAD);
         try (Transaction t = db.begin()) {
             for (var map :

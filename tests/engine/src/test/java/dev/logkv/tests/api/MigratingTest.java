@@ -85,7 +85,7 @@ class MigratingTest {
                         .tableBytes(1 << 20)
                         .compression(Compression.NONE)
                         .valueSeparationBytes(4_096)
-                        .eventListener(_ -> {})
+                        .eventListener(ignored -> {})
                         .build();
         try (LogKV db = LogKV.open(path, options)) {
             db.put(value, value);

@@ -47,7 +47,7 @@ class StoreListenerTest {
     void makeTornStore() throws IOException {
         Path whole = root.resolve("whole");
         torn = root.resolve("torn");
-        try (LogKV store = LogKV.open(whole, options(_ -> {}))) {
+        try (LogKV store = LogKV.open(whole, options(ignored -> {}))) {
             store.put(KEY, KEY);
             DiskLocation.copy(whole, torn);
             var active = store.stats().segments().getLast();
@@ -92,7 +92,7 @@ class StoreListenerTest {
         CompletableFuture<byte[]> read = new CompletableFuture<>();
         LogKV store =
                 openHastily(
-                        _ -> {
+                        ignored -> {
                             LogKV db = opened.join();
                             db.put(new byte[] {2}, new byte[] {3});
                             db.flush();
@@ -104,7 +104,7 @@ class StoreListenerTest {
 
         assertThat(read.join()).containsExactly(3);
         store.close();
-        LogKV again = LogKV.open(torn, options(_ -> {}));
+        LogKV again = LogKV.open(torn, options(ignored -> {}));
         assertThat(again.get(new byte[] {2})).containsExactly(3);
         again.close();
     }
@@ -114,7 +114,8 @@ class StoreListenerTest {
         Path other = root.resolve("other");
         DiskLocation.copy(torn, other);
         List<Event> heard = new ArrayList<>();
-        LogKV.open(torn, options(_ -> LogKV.open(other, options(heard::add)).close())).close();
+        LogKV.open(torn, options(ignored -> LogKV.open(other, options(heard::add)).close()))
+                .close();
         assertThat(heard).singleElement().isInstanceOf(Event.TailCut.class);
     }
 
@@ -124,7 +125,7 @@ class StoreListenerTest {
         CountDownLatch release = new CountDownLatch(1);
         LogKV store =
                 openHastily(
-                        _ -> {
+                        ignored -> {
                             called.complete(Thread.currentThread());
                             awaitOrFail(release);
                         });

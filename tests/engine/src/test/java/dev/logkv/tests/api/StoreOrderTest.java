@@ -147,7 +147,7 @@ class StoreOrderTest {
     void compute_manyThreads_loseNothing() throws InterruptedException {
         Codec<Long> number = Codec.ofLong();
         onThreads(
-                _ -> {
+                ignored -> {
                     for (int i = 0; i < 200; i++) {
                         db.compute(
                                 key(i % 2),
@@ -160,7 +160,7 @@ class StoreOrderTest {
             assertThat(number.decode(Objects.requireNonNull(db.get(key(i)))))
                     .isEqualTo(THREADS * 100);
         }
-        assertThat(db.compute(key(0), _ -> null)).isNull();
+        assertThat(db.compute(key(0), ignored -> null)).isNull();
         assertThat(db.get(key(0))).isNull();
     }
 
@@ -192,7 +192,7 @@ class StoreOrderTest {
             }
             Set<Integer> taken = ConcurrentHashMap.newKeySet();
             onThreads(
-                    _ -> {
+                    ignored -> {
                         int last = reversed ? Integer.MAX_VALUE : -1;
                         Entry entry = db.takeFirst(queue, durability);
                         while (entry != null) {

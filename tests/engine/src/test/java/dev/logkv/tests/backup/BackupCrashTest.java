@@ -133,7 +133,7 @@ public class BackupCrashTest {
                                         SimulatedStore.PATH,
                                         Duration.ofMinutes(1),
                                         2,
-                                        _ -> {
+                                        ignored -> {
                                             home.driver.perform(
                                                     StoreAction.write(Change.put("k", "v"), SYNC));
                                             last = home.driver.db().stats().sequence();
@@ -221,7 +221,7 @@ public class BackupCrashTest {
         prepare();
         atEveryFault(
                 backups -> backups.create(SimulatedStore.PATH, ProgressListener.NONE),
-                (left, _) -> createAgain(left));
+                (left, ignored) -> createAgain(left));
         home.close();
     }
 
@@ -249,7 +249,7 @@ public class BackupCrashTest {
         home.create();
         atEveryFault(
                 backups -> backups.prune(1),
-                (left, _) -> {
+                (left, ignored) -> {
                     assertThat(assertSound(left)).isBetween(1, 2);
                     home.backups(left).prune(1);
                     assertThat(assertSound(left)).isEqualTo(1);

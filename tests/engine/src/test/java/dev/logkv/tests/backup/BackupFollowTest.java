@@ -92,7 +92,7 @@ class BackupFollowTest {
                         site.put(store, "due");
                         return made.number() == 1;
                     },
-                    (_, _) -> site.shiftClock(1_000));
+                    (ignored, unused) -> site.shiftClock(1_000));
         }
         assertThat(site.textOf(1)).isEqualTo("due");
         assertThat(site.textOf(2)).isEqualTo("due");

@@ -165,7 +165,7 @@ class BackupLargeValuesTest {
     private FileSystem counting() {
         return Interception.of(
                 FileSystem.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (Interception.call(fs, method, arguments)) {
                             case Directory directory -> counting(directory);
                             case null -> null;
@@ -176,7 +176,7 @@ class BackupLargeValuesTest {
     private Directory counting(Directory directory) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (Interception.call(directory, method, arguments)) {
                             case StoreFile file -> counting(file);
                             case null -> null;
@@ -187,7 +187,7 @@ class BackupLargeValuesTest {
     private StoreFile counting(StoreFile file) {
         return Interception.of(
                 StoreFile.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("read")) {
                         bytesRead += ((MemorySegment) arguments[1]).byteSize();
                     }

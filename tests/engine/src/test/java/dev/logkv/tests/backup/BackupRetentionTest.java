@@ -101,7 +101,7 @@ class BackupRetentionTest {
         return site.backups(
                 Interception.of(
                         FileSystem.class,
-                        (_, method, arguments) ->
+                        (ignored, method, arguments) ->
                                 switch (method.getName()) {
                                     case "host" -> host;
                                     case "directoryNumber" -> inode;
@@ -345,7 +345,7 @@ class BackupRetentionTest {
         FileSystem media =
                 Interception.of(
                         FileSystem.class,
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             Object result = Interception.call(site.fs, method, arguments);
                             return result instanceof Directory directory
                                             && directory.path().equals(BackupFixture.BACKUPS)
@@ -362,7 +362,7 @@ class BackupRetentionTest {
     private static Directory withoutLocks(Directory directory) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (method.getName()) {
                             case "share", "lock", "create", "rename", "delete" ->
                                     throw new IOException("Read-only file system");
@@ -375,7 +375,7 @@ class BackupRetentionTest {
         begin();
         Backup.Verified verified =
                 site.backups.verify(
-                        (_, _) -> {
+                        (ignored, unused) -> {
                             if (site.numbers().contains(1L)) {
                                 site.create(STORE);
                                 site.backups.prune(1);

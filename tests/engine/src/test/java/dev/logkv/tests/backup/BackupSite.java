@@ -89,7 +89,7 @@ public final class BackupSite {
     /** Runs continuous backup on an hourly schedule while {@code step} accepts the cycle number. */
     void follow(int keep, IntPredicate step) {
         int[] cycle = {0};
-        backups.follow(STORE, Duration.ofHours(1), keep, _ -> step.test(cycle[0]++), NONE);
+        backups.follow(STORE, Duration.ofHours(1), keep, ignored -> step.test(cycle[0]++), NONE);
     }
 
     void shiftClock(long millis) {

@@ -264,7 +264,7 @@ class BackupTimelinesTest {
                                                 home.path,
                                                 Duration.ofMinutes(1),
                                                 1,
-                                                _ -> replaceByAnother(),
+                                                ignored -> replaceByAnother(),
                                                 ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("has backups of another store");
@@ -338,7 +338,7 @@ class BackupTimelinesTest {
                         home.path,
                         Duration.ofHours(1),
                         9,
-                        _ -> {
+                        ignored -> {
                             if (written[0] > 0) {
                                 return false;
                             }
@@ -369,7 +369,7 @@ class BackupTimelinesTest {
                         home.path,
                         Duration.ofHours(1),
                         9,
-                        _ -> {
+                        ignored -> {
                             putAll(stores.getLast(), "b", 3);
                             if (++cycles[0] == 3) {
                                 stores.add(restoreInPlace(wanted));
@@ -401,7 +401,7 @@ class BackupTimelinesTest {
                         home.path,
                         Duration.ofHours(1),
                         99,
-                        _ -> {
+                        ignored -> {
                             if (++cycles[0] == 2) {
                                 stores.add(replaceByCopy());
                             }

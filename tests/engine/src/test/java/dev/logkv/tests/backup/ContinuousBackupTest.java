@@ -112,7 +112,7 @@ class ContinuousBackupTest {
                     assertThat(backup.status().sequence()).isGreaterThanOrEqualTo(safe.getValue());
                     assertThat(reader.verify(NONE).problems()).isEmpty();
                 }
-                Fault _ = faults.get();
+                Fault ignored = faults.get();
             }
             faults = () -> Fault.NONE;
             site.run(backup, 70);
@@ -192,7 +192,7 @@ class ContinuousBackupTest {
                                         return Fault.NONE;
                                     }));
             try {
-                old.follow(STORE, Duration.ofHours(1), 1, _ -> false, NONE);
+                old.follow(STORE, Duration.ofHours(1), 1, ignored -> false, NONE);
             } catch (LogKVException.Locked e) {
                 assertThat(e).hasMessageContaining("fenced off");
             }
@@ -393,7 +393,7 @@ class ContinuousBackupTest {
         BackupStorage counting =
                 Interception.of(
                         BackupStorage.class,
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             if (method.getName().equals("get")) {
                                 reads.add(arguments[0]);
                             }
@@ -499,7 +499,7 @@ class ContinuousBackupTest {
         BackupStorage careless =
                 Interception.of(
                         BackupStorage.class,
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             Object result = Interception.call(bucket.client(), method, arguments);
                             return result instanceof Boolean ? true : result;
                         });

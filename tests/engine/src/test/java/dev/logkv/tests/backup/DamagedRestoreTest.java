@@ -54,7 +54,7 @@ class DamagedRestoreTest {
         return site.backups(
                 Interception.of(
                         BackupStorage.class,
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             if (!method.getName().equals("location") && isDown.getAsBoolean()) {
                                 throw new BackupStorage.Unavailable("down", null);
                             }
@@ -103,7 +103,7 @@ class DamagedRestoreTest {
                 site.backups(
                         Interception.of(
                                 BackupStorage.class,
-                                (_, method, arguments) -> {
+                                (ignored, method, arguments) -> {
                                     if (method.getName().equals("get")
                                             && arguments[0].toString().endsWith(".table")) {
                                         site.scheduler.advance(20 * BackupSite.MINUTE);

@@ -152,7 +152,7 @@ class EncryptedBackupTest {
         remote.encrypted(keys(1)).create(STORE, NONE);
         BackupRepository both = remote.encrypted(keys(2, 1));
         both.create(STORE, NONE);
-        try (var _ = new QuietLog()) {
+        try (var ignored = new QuietLog()) {
             for (int days : List.of(1, 8)) {
                 site.clock.advance(Duration.ofDays(days).toMillis());
                 var backup =

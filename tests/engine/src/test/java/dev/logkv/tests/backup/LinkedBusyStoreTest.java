@@ -114,9 +114,9 @@ class LinkedBusyStoreTest {
     /** Wraps a file system object so that the original store is written to during its reads. */
     private Object busy(Object real) {
         return switch (real) {
-            case FileSystem _ -> proxy(FileSystem.class, real);
-            case Directory _ -> proxy(Directory.class, real);
-            case StoreFile _ -> proxy(StoreFile.class, real);
+            case FileSystem ignored -> proxy(FileSystem.class, real);
+            case Directory ignored -> proxy(Directory.class, real);
+            case StoreFile ignored -> proxy(StoreFile.class, real);
             case null, default -> real;
         };
     }
@@ -125,7 +125,7 @@ class LinkedBusyStoreTest {
         return Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("read")) {
                         return read((StoreFile) real, (long) arguments[0], arguments[1]);
                     }

@@ -45,7 +45,7 @@ public final class MemoryBucket {
 
     public void deliverLate() {
         for (Supplier<?> request : late.reversed()) {
-            var _ = request.get();
+            var ignored = request.get();
         }
         late.clear();
     }
@@ -119,7 +119,9 @@ public final class MemoryBucket {
                         "COPY",
                         () ->
                                 objects.containsKey(source)
-                                        && objects.compute(name, (_, _) -> objects.get(source))
+                                        && objects.compute(
+                                                        name,
+                                                        (ignored, unused) -> objects.get(source))
                                                 != null);
             }
 
@@ -134,7 +136,7 @@ public final class MemoryBucket {
                 switch (fault) {
                     case NONE, THROTTLED -> {}
                     case REPLY_LOST, REPEATED -> {
-                        T _ = request.get();
+                        T ignored = request.get();
                     }
                     case LATE -> late.add(request);
                 }

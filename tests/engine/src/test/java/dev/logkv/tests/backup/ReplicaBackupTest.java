@@ -185,7 +185,7 @@ class ReplicaBackupTest {
                 site.backups(
                         Interception.of(
                                 BackupStorage.class,
-                                (_, method, arguments) -> {
+                                (ignored, method, arguments) -> {
                                     if (method.getName().equals("put")) {
                                         throw new IOException("interrupted");
                                     }
@@ -218,7 +218,7 @@ class ReplicaBackupTest {
         BackgroundBackup standby = start(root, second, COPY);
         for (int i = 0; i < 200; i++) {
             site.run(writer, 1);
-            var _ = standby.cycle();
+            var ignored = standby.cycle();
             assertThat(standby.status().hasBackup()).isTrue();
             assertThat(standby.status().lag()).isZero();
         }

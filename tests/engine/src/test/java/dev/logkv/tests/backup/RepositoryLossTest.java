@@ -168,7 +168,7 @@ class RepositoryLossTest {
                 site.backups(
                         Interception.of(
                                 BackupStorage.class,
-                                (_, method, arguments) -> {
+                                (ignored, method, arguments) -> {
                                     if (method.getName().equals("delete") && refuses.get()) {
                                         throw new IOException("AccessDenied");
                                     }

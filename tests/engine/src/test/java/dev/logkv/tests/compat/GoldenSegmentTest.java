@@ -128,7 +128,7 @@ class GoldenSegmentTest {
 
     private void write(byte[] content) throws IOException {
         try (Directory directory = fs.openDirectory(STORE);
-                Manifest _ = Manifest.create(directory, STORE_ID, 1);
+                Manifest ignored = Manifest.create(directory, STORE_ID, 1);
                 StoreFile file = directory.create(SEGMENT);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment segment = arena.allocate(content.length);

@@ -239,7 +239,7 @@ class SharedObjectsTest {
         try (Transaction t = db.begin().put(INTS.encode(0), INTS.encode(0))) {
             inParallel(
                     THREADS,
-                    _ ->
+                    ignored ->
                             outcomes.add(
                                     Optional.ofNullable(
                                             catchThrowable(() -> t.commit(Durability.SYNC)))));
@@ -257,7 +257,7 @@ class SharedObjectsTest {
                 Cursor own = t.scan(Range.all())) {
             inParallel(
                     100,
-                    _ -> {
+                    ignored -> {
                         synchronized (t) {
                             start(() -> assertThat(plain.next() && own.next()).isTrue()).join();
                             assertThat(plain.key())
@@ -266,7 +266,7 @@ class SharedObjectsTest {
                         }
                     });
             byte[] last = own.key();
-            t.read(db, last, _ -> start(() -> t.delete(last)).join());
+            t.read(db, last, ignored -> start(() -> t.delete(last)).join());
             start(t::commit).join();
         }
         assertStoredAfterReopening(99);
@@ -283,7 +283,7 @@ class SharedObjectsTest {
                             () ->
                                     inParallel(
                                             ENTRIES,
-                                            _ -> {
+                                            ignored -> {
                                                 assertThat(cursor.next()).isTrue();
                                                 assertThat(INTS.decode(cursor.value()))
                                                         .isBetween(0, ENTRIES);
@@ -305,7 +305,7 @@ class SharedObjectsTest {
         store(ENTRIES);
         try (Snapshot snapshot = db.snapshot();
                 Cursor cursor = snapshot.scan(Range.all())) {
-            var closer = start(() -> inParallel(THREADS, _ -> closeBoth(snapshot, cursor)));
+            var closer = start(() -> inParallel(THREADS, ignored -> closeBoth(snapshot, cursor)));
             assertThatThrownBy(
                             () -> {
                                 for (int i = 0; cursor.next(); i++) {

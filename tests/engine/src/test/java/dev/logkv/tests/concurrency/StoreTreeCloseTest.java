@@ -57,10 +57,10 @@ class StoreTreeCloseTest {
                     StoreTreeCloseTest::deleteRange,
                     (store, random) ->
                             store.write(batch -> batch.put(key(1), key(1)).delete(key(2))),
-                    (store, _) -> store.put(key(3), key(3), Durability.SYNC),
-                    (store, _) -> store.flush(),
-                    (store, _) -> store.compact(),
-                    (store, _) -> store.stats(),
+                    (store, ignored) -> store.put(key(3), key(3), Durability.SYNC),
+                    (store, ignored) -> store.flush(),
+                    (store, ignored) -> store.compact(),
+                    (store, ignored) -> store.stats(),
                     (store, random) -> store.get(randomKey(random)),
                     (store, random) -> store.getAll(List.of(randomKey(random), randomKey(random))),
                     (store, random) -> store.read(randomKey(random), value -> number(value)),
@@ -205,7 +205,7 @@ class StoreTreeCloseTest {
                 List.of(
                         () -> store.get(key(1)),
                         () -> store.getAll(List.of(key(1))),
-                        () -> store.read(key(1), _ -> 1),
+                        () -> store.read(key(1), ignored -> 1),
                         () -> store.scan(Range.all()),
                         () -> bucket.get(key(1)),
                         () -> bucket.deleteRange(Range.all()),

@@ -94,7 +94,7 @@ class StoreVisibilityTest {
 
     @Test
     void stats_countWhatWasAcknowledgedAsDurableAndNothingElse() {
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 LogKV store = open()) {
             store.put(key(1), key(1));
             assertThat(store.stats().syncedWrites()).isZero();

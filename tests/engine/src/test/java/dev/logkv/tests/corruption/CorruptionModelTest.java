@@ -126,7 +126,7 @@ class CorruptionModelTest {
                 case 10, 11, 12 -> check(bucket);
                 case 13 ->
                         store.lostRanges().stream()
-                                .filter(_ -> random.nextBoolean())
+                                .filter(ignored -> random.nextBoolean())
                                 .forEach(lost -> deleteRange(lost.bucket(), lost.range()));
                 case 14 -> {
                     if (bucket.equals("a")) {

@@ -134,7 +134,7 @@ public final class DamagedStore {
             String impossible)
             throws IOException {
         History history = new History();
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(seed, 3))) {
             fs.faults()
                     .failFrom(
@@ -360,7 +360,7 @@ public final class DamagedStore {
      * @throws AssertionError if a later read returns wrong data or misses an entry
      */
     boolean compactsIn(SortedMap<String, byte[]> damaged, String name) throws IOException {
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 SimulatedFileSystem fs = POOLED.another()) {
             write(fs, damaged);
             SimulatedStore store;

@@ -364,7 +364,7 @@ public class LocalCorruptionTest {
         db().bucket("users").put(key(0), value(MARK));
         db().bucket("users").put(key(1), value("deleted"));
         db().bucket("orders");
-        try (Snapshot _ = db().snapshot()) {
+        try (Snapshot ignored = db().snapshot()) {
             db().bucket("users").deleteRange(Range.from(key(1)));
             db().compact();
             Map.Entry<String, byte[]> file = marked(store.files(), ".table");

@@ -79,7 +79,7 @@ class MergeOfDamagedTableTest {
     }
 
     private void compact(SortedMap<String, byte[]> files, String damaged) throws IOException {
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 SimulatedFileSystem fs = memory.another()) {
             DamagedStore.write(fs, SimulatedStore.PATH, files);
             LogKV db;

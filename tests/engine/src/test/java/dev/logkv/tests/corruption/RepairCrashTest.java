@@ -183,7 +183,7 @@ class RepairCrashTest {
                                     SimulatedAdmin.of(fs)
                                             .repairInPlace(
                                                     PATH,
-                                                    (_, _) -> {
+                                                    (ignored, unused) -> {
                                                         throw new AssertionError("it has begun");
                                                     }))
                     .isInstanceOf(LogKVException.Io.class)
@@ -219,7 +219,7 @@ class RepairCrashTest {
 
     /** Repair writes the manifest last, so a store that opens is complete. */
     private void assertIsRepairedOrNoStore(SimulatedFileSystem fs) {
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             if (!SimulatedAdmin.hasOnlyUnfinishedFiles(fs, PATH)) {
                 store.read(fs);
                 assertIsRepaired(fs);

@@ -185,7 +185,7 @@ class RepairTest {
                                             (key, value) ->
                                                     ever.computeIfAbsent(
                                                                     bucket + "/" + key,
-                                                                    _ -> new HashSet<>())
+                                                                    ignored -> new HashSet<>())
                                                             .add(value)));
         }
         return ever;

@@ -73,7 +73,7 @@ public final class StoreFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         SortedMap<String, byte[]> files = changed(input);
         int bytes = files.values().stream().mapToInt(file -> file.length).sum();
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             reads(bytes, () -> open(files));
             reads(bytes, () -> verify(files));
             reads(bytes, () -> repair(files));

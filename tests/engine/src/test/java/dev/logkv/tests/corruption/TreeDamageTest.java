@@ -97,9 +97,9 @@ public class TreeDamageTest {
                     flipped[at] ^= (byte) (1 << random.nextInt(8));
                     boolean atEnds = at < TABLE_HEADER_BYTES || at >= content.length - FOOTER_BYTES;
                     switch (outcome(store, name, flipped)) {
-                        case Refused _ -> refused++;
-                        case Unreadable _ -> unreadable++;
-                        case Opened _ -> {
+                        case Refused ignored -> refused++;
+                        case Unreadable ignored -> unreadable++;
+                        case Opened ignored -> {
                             assertThat(atEnds)
                                     .as("%s: byte %d is not looked at", name, at)
                                     .isFalse();
@@ -162,9 +162,10 @@ public class TreeDamageTest {
                 byte[] flipped = content.clone();
                 flipped[at] ^= (byte) (1 << random.nextInt(8));
                 switch (outcome(store, name, flipped)) {
-                    case Refused _ -> refused++;
-                    case Unreadable _ -> unreadable++;
-                    case Opened _ -> assertThat(at).isGreaterThanOrEqualTo(SEGMENT_HEADER_BYTES);
+                    case Refused ignored -> refused++;
+                    case Unreadable ignored -> unreadable++;
+                    case Opened ignored ->
+                            assertThat(at).isGreaterThanOrEqualTo(SEGMENT_HEADER_BYTES);
                 }
             }
         }

@@ -208,7 +208,7 @@ final class VerifiedReadsTest {
 
                 try {
                     db.compact();
-                } catch (LogKVException _) {
+                } catch (LogKVException ignored) {
                     // the catalog or a lost range is in the way
                 }
 
@@ -245,7 +245,7 @@ final class VerifiedReadsTest {
         int first = random.nextInt(KEYS - 3);
         db.deleteRange(Range.of(key(first), key(first + 3)));
         model.subMap(first, first + 3).clear();
-        db.write(batch -> IntStream.range(0, count).forEach(_ -> put(batch::put)));
+        db.write(batch -> IntStream.range(0, count).forEach(ignored -> put(batch::put)));
         for (int i = 0; i < count / 2; i++) {
             put(db::put);
         }
@@ -293,7 +293,7 @@ final class VerifiedReadsTest {
             if (!Objects.deepEquals(actual, expected)) {
                 assertThat(actual).isEqualTo(expected);
             }
-        } catch (LogKVException.Corruption _) {
+        } catch (LogKVException.Corruption ignored) {
             refused++;
         }
     }

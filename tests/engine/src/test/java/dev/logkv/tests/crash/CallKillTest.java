@@ -78,7 +78,7 @@ class CallKillTest {
         for (int n = first; n < calls.size(); n += STRIDE) {
             plans.add(new Plan(rehearsal, calls.get(n), n));
         }
-        SeededCases.of(_ -> plans).run(started -> started >= plans.size(), this::kill);
+        SeededCases.of(ignored -> plans).run(started -> started >= plans.size(), this::kill);
     }
 
     @Test

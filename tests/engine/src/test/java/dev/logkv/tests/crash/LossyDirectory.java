@@ -67,7 +67,7 @@ final class LossyDirectory implements LossyNode {
         Map<String, LossyNode> left = new TreeMap<>(durable);
         if (random != null) {
             pending.stream()
-                    .filter(_ -> random.nextBoolean())
+                    .filter(ignored -> random.nextBoolean())
                     .forEach(change -> change.accept(left));
         }
         return left;

@@ -81,7 +81,7 @@ final class LossyFile implements LossyNode {
             return durable;
         }
         BitSet survived = new BitSet();
-        dirty.stream().filter(_ -> random.nextBoolean()).forEach(survived::set);
+        dirty.stream().filter(ignored -> random.nextBoolean()).forEach(survived::set);
         return survivors(survived, random.nextBoolean() ? size : durable.length);
     }
 

@@ -51,7 +51,7 @@ final class WorkloadWriter {
         WorkloadWriter writer = new WorkloadWriter();
         BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split("\t");
                 CrashWorkload workload = CrashWorkloads.named(words[2], Long.parseLong(words[0]));

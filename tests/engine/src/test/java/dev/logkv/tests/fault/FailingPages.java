@@ -72,7 +72,7 @@ final class FailingPages {
      */
     public static void main(String[] args) throws IOException {
         FailingPages pages = new FailingPages(Long.parseLong(args[1]));
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             for (int store = 0; store < Integer.parseInt(args[2]); store++) {
                 Compression[] all = Compression.values();
                 int first = List.of(all).indexOf(Compression.valueOf(args[3]));

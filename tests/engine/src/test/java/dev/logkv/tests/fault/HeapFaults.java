@@ -117,12 +117,11 @@ public final class HeapFaults {
 
     private static boolean allocates(CodeElement element) {
         return switch (element) {
-            case NewObjectInstruction _,
-                    NewPrimitiveArrayInstruction _,
-                    NewReferenceArrayInstruction _,
-                    NewMultiArrayInstruction _,
-                    InvokeDynamicInstruction _ ->
-                    true;
+            case NewObjectInstruction ignored -> true;
+            case NewPrimitiveArrayInstruction ignored -> true;
+            case NewReferenceArrayInstruction ignored -> true;
+            case NewMultiArrayInstruction ignored -> true;
+            case InvokeDynamicInstruction ignored -> true;
             case InvokeInstruction call ->
                     !call.name().equalsString(ConstantDescs.INIT_NAME)
                             && mayAllocate(

@@ -61,7 +61,7 @@ public final class MemoryFaultRun {
     /** Runs all actions with the given faults. */
     public static MemoryFaultRun of(MemoryFaults faults, List<StoreAction> actions) {
         MemoryFaultRun run = new MemoryFaultRun(faults);
-        try (SimulatedFileSystem _ = run.fs) {
+        try (SimulatedFileSystem ignored = run.fs) {
             run.doAll(actions);
             return run;
         } catch (RuntimeException | AssertionError e) {

@@ -39,7 +39,7 @@ class StoreMovedTest {
             throws IOException {
         Path path = temp.resolve("store");
         Path elsewhere = temp.resolve("elsewhere");
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 LogKV moved = open(path)) {
             put(moved);
             Files.move(path, elsewhere);

@@ -63,7 +63,7 @@ class ChangeFeedTest {
             List<CompletableFuture<List<String>>> drains =
                     IntStream.range(0, 4)
                             .mapToObj(
-                                    _ ->
+                                    ignored ->
                                             CompletableFuture.supplyAsync(
                                                     () -> words(feed), Thread.ofPlatform()::start))
                             .toList();

@@ -66,7 +66,7 @@ class FeedBeginningTest {
     private FileSystem watched() {
         return Interception.of(
                 FileSystem.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (!method.getName().equals("openDirectoryForReading")) {
                         return Interception.call(fs, method, arguments);
                     }
@@ -80,7 +80,7 @@ class FeedBeginningTest {
     private Directory watched(Directory directory) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().startsWith("open") && arguments[0].equals(refused)) {
                         throw new IOException("too many open files");
                     }

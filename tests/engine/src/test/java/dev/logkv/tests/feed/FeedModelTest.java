@@ -138,7 +138,8 @@ class FeedModelTest {
                                                     batch.delete(bucket, delete.key());
                                             case Change.DeleteRange delete ->
                                                     batch.deleteRange(bucket, delete.range());
-                                            case Change.DropBucket _ -> throw new AssertionError();
+                                            case Change.DropBucket ignored ->
+                                                    throw new AssertionError();
                                         }
                                     }),
                     random.nextInt(20) == 0 ? Durability.SYNC : Durability.BUFFERED);

@@ -138,7 +138,7 @@ class BulkLoadTest {
                 .hasMessageContaining("key is 70,000 bytes");
 
         assertThat(text(db)).isEmpty();
-        assertThat(db.load(_ -> {})).isZero();
+        assertThat(db.load(ignored -> {})).isZero();
         db.put(bytes("a"), bytes("1"));
         reopen();
         assertThat(text(db)).isEqualTo("a=1");

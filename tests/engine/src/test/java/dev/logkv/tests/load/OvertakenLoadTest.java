@@ -39,7 +39,7 @@ class OvertakenLoadTest {
     @ValueSource(ints = {LEAD - 2, LEAD - 1, LEAD})
     void load_besideWritesDuringItsFlush_isStoredAfterThem(int writes) {
         db = open(writes);
-        try (LogKV _ = db) {
+        try (LogKV ignored = db) {
             Runnable finishEarlier = beginEarlierLoad();
             write(LEAD);
             db.load(

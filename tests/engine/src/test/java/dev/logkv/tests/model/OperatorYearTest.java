@@ -21,7 +21,7 @@ class OperatorYearTest {
     @Test
     void year_anyMixOfIncidents_givesTheModelsAnswerOrADocumentedError() {
         Map<String, Integer> outcomes = new TreeMap<>();
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             Seeds.run(
                     3,
                     Budget.startShare(1, 2),
@@ -54,7 +54,7 @@ class OperatorYearTest {
     @Test
     @Tag("long")
     void year_inAFaultyObjectStore_hasIntactBackupsAtEveryRequest() {
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             Seeds.run(1, Budget.startShare(1, 2), OperatorYearTest::runInAnObjectStore);
         }
     }

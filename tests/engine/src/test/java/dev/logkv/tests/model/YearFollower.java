@@ -105,7 +105,7 @@ final class YearFollower implements AutoCloseable {
                             YearSite.name(bucket, put.key()), YearSite.TEXT.decode(put.value()));
             case Change.Delete delete -> replica.remove(YearSite.name(bucket, delete.key()));
             case Change.DeleteRange delete -> YearSite.removeRange(replica, bucket, delete.range());
-            case Change.DropBucket _ -> YearSite.removeRange(replica, bucket, Range.all());
+            case Change.DropBucket ignored -> YearSite.removeRange(replica, bucket, Range.all());
         }
     }
 
@@ -139,8 +139,8 @@ final class YearFollower implements AutoCloseable {
     /** Stops the process. The next {@link #advance} restarts it. */
     @Override
     public void close() {
-        try (LogKV _ = store;
-                ChangeFeed _ = feed) {
+        try (LogKV ignored = store;
+                ChangeFeed unused = feed) {
             store = null;
             feed = null;
         }

@@ -122,7 +122,7 @@ final class YearSite {
         fs.useOneThread();
         return Interception.of(
                 FileSystem.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     Object result = Interception.call(fs, method, arguments);
                     if (result instanceof Directory directory) {
                         opened.accept(directory);

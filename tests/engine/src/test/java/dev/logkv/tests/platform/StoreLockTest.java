@@ -81,7 +81,7 @@ class StoreLockTest {
     @Test
     void putSynced_lockFileWasDeleted_isNotAcknowledgedAndTheStoreIsReadOnly() throws IOException {
         Options synced = Options.builder().durability(Durability.SYNC).build();
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 LogKV store = LogKV.open(directory, synced)) {
             store.put(KEY, VALUE);
             Files.delete(directory.resolve("LOCK"));
@@ -112,7 +112,7 @@ class StoreLockTest {
     @Test
     void sync_lockFileWasDeleted_fails() throws IOException {
         Options onlyByHand = Options.builder().syncInterval(Duration.ZERO).build();
-        try (QuietLog _ = new QuietLog();
+        try (QuietLog ignored = new QuietLog();
                 LogKV store = LogKV.open(directory, onlyByHand)) {
             Files.delete(directory.resolve("LOCK"));
             store.put(KEY, VALUE);

@@ -59,7 +59,7 @@ class OvertakenReaderTest {
     private FileSystem watched() {
         return Interception.of(
                 FileSystem.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     Object result = Interception.call(fs, method, arguments);
                     return result instanceof Directory directory ? watched(directory) : result;
                 });
@@ -68,7 +68,7 @@ class OvertakenReaderTest {
     private Directory watched(Directory directory) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     left--;
                     if (left == 0) {
                         db.flush();

@@ -115,7 +115,7 @@ class ReadOnlyStoreTest {
         int deleted = 30_000;
         Path store = temp.resolve("store");
         try (LogKV db = LogKV.open(store);
-                Snapshot _ = db.snapshot()) {
+                Snapshot ignored = db.snapshot()) {
             db.write(batch -> IntStream.range(0, deleted).forEach(i -> batch.delete(key(i))));
             db.put(key(deleted), key(0));
             db.flush(); // keeps the tombstones, because of the snapshot

@@ -56,7 +56,7 @@ class ReadersLockTest {
         var open = loader.loadClass(LogKV.class.getName()).getMethod("openReadOnly", Path.class);
         try (ChildJvm probe = startProbe()) {
             LogKV first = LogKV.openReadOnly(store);
-            try (AutoCloseable _ = (AutoCloseable) open.invoke(null, store)) {
+            try (AutoCloseable ignored = (AutoCloseable) open.invoke(null, store)) {
                 first.close();
                 LogKV.open(store).close();
                 assertThat(hasReaders(probe)).isTrue();

@@ -172,7 +172,7 @@ class ReplacedFilesTest {
                 link,
                 Duration.ofHours(1),
                 5,
-                _ -> {
+                ignored -> {
                     if (Files.exists(next)) {
                         return false;
                     }

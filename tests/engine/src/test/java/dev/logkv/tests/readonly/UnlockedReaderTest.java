@@ -83,7 +83,7 @@ class UnlockedReaderTest {
         FileSystem unlocked =
                 Interception.of(
                         FileSystem.class,
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             Object result = Interception.call(base, method, arguments);
                             return method.getName().equals("openDirectoryForReading")
                                     ? withoutLock((Directory) result)
@@ -103,7 +103,7 @@ class UnlockedReaderTest {
     private static Directory withoutLock(Directory directory) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (method.getName()) {
                             case "share" -> null;
                             case "link" -> false;
@@ -147,7 +147,7 @@ class UnlockedReaderTest {
                     () -> reader.get(key(0)),
                     () -> reader.entry(key(0)),
                     () -> reader.getAll(List.of(key(0), key(1))),
-                    () -> reader.read(key(0), _ -> 1),
+                    () -> reader.read(key(0), ignored -> 1),
                     () -> transaction.get(key(0)),
                     cursor::value,
                     cursor::valueSegment);
@@ -181,7 +181,7 @@ class UnlockedReaderTest {
                     () ->
                             reader.read(
                                     key(0),
-                                    _ -> {
+                                    ignored -> {
                                         recycle();
                                         return 1;
                                     }),

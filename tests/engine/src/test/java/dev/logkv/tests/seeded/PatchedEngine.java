@@ -107,7 +107,7 @@ public final class PatchedEngine extends ClassLoader {
     /** Runs one case of a {@link SmallSuite}, and returns its failure, or null if it passes. */
     public @Nullable Throwable run(String suite, int index) {
         Callable<?> selected = cases(suite).get(index);
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             selected.call();
             return null;
         } catch (LinkageError | IllegalArgumentException e) {

@@ -311,7 +311,7 @@ class ColdReadsTest {
             for (Path descriptor : descriptors.toList()) {
                 try {
                     names.add(Files.readSymbolicLink(descriptor).toString());
-                } catch (IOException _) {
+                } catch (IOException ignored) {
                     // closed meanwhile
                 }
             }

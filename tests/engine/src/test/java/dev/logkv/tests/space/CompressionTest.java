@@ -56,7 +56,7 @@ class CompressionTest {
     @ParameterizedTest
     @CsvSource({"4000, 1", "120, 32"})
     void compact_json_shrinksItToAQuarterAndRestoresIt(int count, int records) {
-        putAll(count, _ -> json(records));
+        putAll(count, ignored -> json(records));
         Stats.TreeStats plain = convert(Compression.NONE);
         assertThat(plain.valueBytes() > 0).isEqualTo(records > 1);
 
@@ -104,7 +104,7 @@ class CompressionTest {
 
     @Test
     void compact_valuesThatWereRelocatedWithoutCompression_movesThemToTables() {
-        putAll(50, _ -> json(32));
+        putAll(50, ignored -> json(32));
         convert(Compression.LZ4);
         assertThat(convert(Compression.NONE).valueSegments())
                 .isNotEmpty()
@@ -117,7 +117,7 @@ class CompressionTest {
     @Test
     void compact_incompressibleValuesWithLongKeys_leavesThemSeparated() {
         keyPrefix = "a/long/path/".repeat(20);
-        putAll(100, _ -> noise(1_100));
+        putAll(100, ignored -> noise(1_100));
 
         assertThat(convert(Compression.LZ4).valueBytes()).isGreaterThan(110_000);
     }
@@ -125,7 +125,7 @@ class CompressionTest {
     @Test
     void compact_noSpaceToDecompress_failsAndSucceedsWithMore() throws IOException {
         reopen(Compression.LZ4);
-        putAll(400, _ -> Compressed.repeating(noise(4_000)));
+        putAll(400, ignored -> Compressed.repeating(noise(4_000)));
         convert(Compression.LZ4);
         reopen(Compression.NONE);
         long used =
@@ -133,7 +133,7 @@ class CompressionTest {
                         .mapToLong(file -> file.length)
                         .sum();
 
-        try (QuietLog _ = new QuietLog()) {
+        try (QuietLog ignored = new QuietLog()) {
             fs.limit(used + (1 << 20));
             assertThatThrownBy(db::compact).isInstanceOf(LogKVException.OutOfSpace.class);
         }

@@ -183,7 +183,7 @@ class ManualCompactionTest {
 
     @Test
     void compact_snapshotIsOlderThanTheExpiredEntries_dropsTheirValues() {
-        try (Snapshot _ = db.snapshot()) {
+        try (Snapshot ignored = db.snapshot()) {
             for (int i = 0; i < 1_000; i++) {
                 db.put(key(i), new byte[500], Duration.ofHours(i % 20 == 0 ? 1_000 : 1));
             }

@@ -104,7 +104,7 @@ class ReclaimableBytesTest {
             db.put(key(i), new byte[500]);
         }
         db.compact();
-        try (Snapshot _ = db.snapshot()) {
+        try (Snapshot ignored = db.snapshot()) {
             db.deleteRange(Range.to(key(500)));
             assertThat(measure()).isZero();
             StoreLocation location = new SimulatedLocation(fs);

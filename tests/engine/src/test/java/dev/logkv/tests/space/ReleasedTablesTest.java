@@ -217,7 +217,7 @@ class ReleasedTablesTest {
     }
 
     private void awaitGone(Set<String> names) {
-        await(_ -> files().stream().noneMatch(names::contains));
+        await(ignored -> files().stream().noneMatch(names::contains));
     }
 
     private void awaitRelease() {

@@ -27,6 +27,7 @@ class SpaceBoundTest {
                         .filter(i -> i % STRIDE == Math.floorMod(seed - 1, STRIDE))
                         .mapToObj(all::get)
                         .toList();
-        SeededCases.of(_ -> cases).run(started -> started >= cases.size(), SpaceScenario::run);
+        SeededCases.of(ignored -> cases)
+                .run(started -> started >= cases.size(), SpaceScenario::run);
     }
 }

@@ -154,7 +154,7 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
             long before = storedBytes();
             Stats.TreeStats start = db.stats().tree();
             if (scenario.event == Event.SNAPSHOT) {
-                try (Snapshot _ = db.snapshot()) {
+                try (Snapshot ignored = db.snapshot()) {
                     remove();
                     write(SECONDS / 2);
                 }

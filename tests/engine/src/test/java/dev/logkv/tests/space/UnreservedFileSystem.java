@@ -23,16 +23,16 @@ final class UnreservedFileSystem {
 
     private static Object wrap(Object real) {
         return switch (real) {
-            case FileSystem _ -> proxy(FileSystem.class, real);
-            case Directory _ -> proxy(Directory.class, real);
-            case StoreFile _ -> proxy(StoreFile.class, real);
+            case FileSystem ignored -> proxy(FileSystem.class, real);
+            case Directory ignored -> proxy(Directory.class, real);
+            case StoreFile ignored -> proxy(StoreFile.class, real);
             case null, default -> real;
         };
     }
 
     private static Object proxy(Class<?> type, Object real) {
         InvocationHandler handler =
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("allocate")) {
                         StoreFile file = (StoreFile) real;
                         file.extend(Math.max(file.size(), (long) arguments[1]));

@@ -32,7 +32,7 @@ public final class OtherProcess {
     private <T> T wrap(Class<T> type, T target) {
         return Interception.of(
                 type,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (++calls == nth) {
                         work.run();
                     }

@@ -39,7 +39,7 @@ public final class SlowFileSystem {
     public FileSystem over(FileSystem fast) {
         return Interception.of(
                 FileSystem.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (Interception.call(fast, method, arguments)) {
                             case Directory directory -> slow(directory);
                             case null -> null;
@@ -50,7 +50,7 @@ public final class SlowFileSystem {
     private Directory slow(Directory fast) {
         return Interception.of(
                 Directory.class,
-                (_, method, arguments) ->
+                (ignored, method, arguments) ->
                         switch (Interception.call(fast, method, arguments)) {
                             case StoreFile file when isSlow.test(file.name()) -> slow(file);
                             case null -> null;
@@ -61,7 +61,7 @@ public final class SlowFileSystem {
     private StoreFile slow(StoreFile fast) {
         return Interception.of(
                 StoreFile.class,
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("fsync")) {
                         sync.run();
                     }

@@ -125,7 +125,7 @@ class PendingGroupTest {
                                     seen -> {
                                         throw new ArithmeticException(Arrays.toString(seen));
                                     }),
-                            StoreAccess.submitTake(db, _ -> {}));
+                            StoreAccess.submitTake(db, ignored -> {}));
             failNextFsync();
 
             store.scheduler().runUntilIdle();
@@ -162,7 +162,7 @@ class PendingGroupTest {
         try (LogKV db = openPatient()) {
             long syncs = db.stats().syncs();
 
-            List<Integer> lengths = contend(db, _ -> {});
+            List<Integer> lengths = contend(db, ignored -> {});
 
             assertThat(lengths)
                     .containsExactlyInAnyOrder(
@@ -211,7 +211,7 @@ class PendingGroupTest {
         while (threads.size() < THREADS) {
             Thread thread =
                     Thread.ofPlatform()
-                            .uncaughtExceptionHandler((_, _) -> {})
+                            .uncaughtExceptionHandler((ignored, unused) -> {})
                             .start(() -> lengths.add(db.transact(body)));
             threads.add(thread);
             while (thread.getState() != Thread.State.TIMED_WAITING) {
@@ -244,7 +244,7 @@ class PendingGroupTest {
     private LogKV openPatient() {
         Scheduler real = new ThreadScheduler("logkv-patient-");
         InvocationHandler timeless =
-                (_, method, arguments) -> {
+                (ignored, method, arguments) -> {
                     if (method.getName().equals("millis")) {
                         return 0L;
                     }

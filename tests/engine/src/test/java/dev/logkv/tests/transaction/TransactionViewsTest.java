@@ -74,7 +74,7 @@ class TransactionViewsTest {
                         m -> m.values().iterator().next());
         for (var read : reads) {
             try (Transaction t = db.begin()) {
-                var _ = read.apply(map(t));
+                var ignored = read.apply(map(t));
                 map(t).put("z", 1L);
                 db.add(KEY, 1);
                 assertThatThrownBy(t::commit).isInstanceOf(LogKVException.Conflict.class);
@@ -107,7 +107,7 @@ class TransactionViewsTest {
                         s -> s.get(KEY),
                         s -> s.bucket("b").entry(KEY),
                         s -> s.getAll(List.of(KEY)),
-                        s -> s.read(KEY, _ -> 1),
+                        s -> s.read(KEY, ignored -> 1),
                         s -> s.first(),
                         s -> s.snapshot().close(),
                         s -> s.begin().close(),
@@ -146,8 +146,8 @@ class TransactionViewsTest {
                                 .join();
                     });
         }
-        store.compute(KEY, _ -> store.get(KEY));
-        try (Transaction _ = store.begin()) {
+        store.compute(KEY, ignored -> store.get(KEY));
+        try (Transaction ignored = store.begin()) {
             store.get(KEY);
         }
     }

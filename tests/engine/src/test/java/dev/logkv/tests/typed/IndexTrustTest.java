@@ -66,20 +66,20 @@ class IndexTrustTest {
 
     /** The ways to write bytes. Each changes the record with the key 1, or its entries. */
     enum Bypass {
-        PUT((_, raw) -> raw.put(KEY, OTHER)),
-        SYNCED_PUT((_, raw) -> raw.put(KEY, OTHER, Durability.SYNC)),
-        EXPIRY((_, raw) -> raw.put(KEY, VALUES.encode(user("u1")), Duration.ofDays(1))),
-        DELETE((_, raw) -> raw.delete(KEY)),
-        DELETE_RANGE((_, raw) -> raw.deleteRange(Range.all())),
-        UPDATE((_, raw) -> raw.compareAndSet(KEY, raw.get(KEY), OTHER)),
-        COMPUTE((_, raw) -> raw.compute(KEY, _ -> OTHER)),
-        TAKE((_, raw) -> raw.takeFirst(Range.from(KEY))),
-        MAP((_, raw) -> raw.asMap(KEYS, VALUES).clear()),
+        PUT((ignored, raw) -> raw.put(KEY, OTHER)),
+        SYNCED_PUT((ignored, raw) -> raw.put(KEY, OTHER, Durability.SYNC)),
+        EXPIRY((ignored, raw) -> raw.put(KEY, VALUES.encode(user("u1")), Duration.ofDays(1))),
+        DELETE((ignored, raw) -> raw.delete(KEY)),
+        DELETE_RANGE((ignored, raw) -> raw.deleteRange(Range.all())),
+        UPDATE((ignored, raw) -> raw.compareAndSet(KEY, raw.get(KEY), OTHER)),
+        COMPUTE((ignored, raw) -> raw.compute(KEY, unused -> OTHER)),
+        TAKE((ignored, raw) -> raw.takeFirst(Range.from(KEY))),
+        MAP((ignored, raw) -> raw.asMap(KEYS, VALUES).clear()),
         BATCH((db, raw) -> db.write(batch -> batch.put(raw, KEY, OTHER))),
         TRANSACTION((db, raw) -> db.transact(tx -> tx.delete(raw, KEY))),
-        LOAD((_, raw) -> raw.load(load -> load.put(KEY, OTHER))),
-        CLEAR_ENTRIES((db, _) -> db.bucket(".indexes").deleteRange(Range.all())),
-        DROP_ENTRIES((db, _) -> db.dropBucket(".indexes"));
+        LOAD((ignored, raw) -> raw.load(load -> load.put(KEY, OTHER))),
+        CLEAR_ENTRIES((db, ignored) -> db.bucket(".indexes").deleteRange(Range.all())),
+        DROP_ENTRIES((db, ignored) -> db.dropBucket(".indexes"));
 
         @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
         private final BiConsumer<LogKV, Bucket> write;
@@ -434,7 +434,7 @@ class IndexTrustTest {
     void build_interrupted_refusesQueriesAndResumes() {
         db.bucket("many", KEYS, VALUES).load(Users.numbered(MANY));
         var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
-        assertThatThrownBy(() -> many.buildIndexes((done, _) -> cancelIf(done > MANY / 2)))
+        assertThatThrownBy(() -> many.buildIndexes((done, ignored) -> cancelIf(done > MANY / 2)))
                 .isInstanceOf(CancellationException.class);
         many.put(0, user("behind"));
         many.put(MANY - 1, user("ahead"));
@@ -464,7 +464,7 @@ class IndexTrustTest {
         var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
         String last = "u" + (MANY - 1);
         ProgressListener writer =
-                (done, _) -> {
+                (done, ignored) -> {
                     if (done > 0) {
                         assertThatThrownBy(() -> many.put(-1, user("u0")))
                                 .isInstanceOf(DuplicateKey.class);

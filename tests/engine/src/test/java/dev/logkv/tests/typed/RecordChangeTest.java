@@ -209,7 +209,7 @@ class RecordChangeTest {
         IntStream.range(0, 5).forEach(key -> newer.put(key, new Phone("a", "p" + key)));
 
         older.put(0, new Mail("b"));
-        older.compute(1, _ -> new Mail("b"));
+        older.compute(1, ignored -> new Mail("b"));
         older.compareAndSet(2, new Mail("a"), new Mail("b"));
         db.write(batch -> older.in(batch).put(3, new Mail("b")));
         older.load(Stream.of(new TypedEntry<>(4, new Mail("b"))));
@@ -451,7 +451,7 @@ class RecordChangeTest {
 
     @Test
     void migrations_runOnlyTheFirstThatIsDue_andNoneOnANewBucket() {
-        Migration<Cents> later = Migration.of(2, named(Mail.class), _ -> new Cents(-1));
+        Migration<Cents> later = Migration.of(2, named(Mail.class), ignored -> new Cents(-1));
         open(Euros.class).put(1, new Euros(1));
 
         for (String name : List.of("b", "new")) {
@@ -536,7 +536,7 @@ class RecordChangeTest {
         var old = open(Euros.class);
         old.put(1, new Euros(1));
         ProgressListener writer =
-                (_, _) ->
+                (ignored, unused) ->
                         assertThatIllegalStateException()
                                 .isThrownBy(() -> old.put(0, new Euros(0)));
 
@@ -590,7 +590,7 @@ class RecordChangeTest {
                         IntStream.range(0, 1200)
                                 .mapToObj(key -> new TypedEntry<>(key, new Euros(key))));
         ProgressListener pause =
-                (done, _) -> {
+                (done, ignored) -> {
                     if (done > 1300) {
                         throw new CancellationException();
                     }

@@ -230,7 +230,7 @@ class ReleaseModelTest {
         var view = bucket.withExpiry(expires ? Expiry.at(EXPIRY) : Expiry.never());
         switch (random.nextInt(4)) {
             case 0 -> view.put(key, value);
-            case 1 -> view.compute(key, _ -> value);
+            case 1 -> view.compute(key, ignored -> value);
             case 2 -> db.write(batch -> view.in(batch).put(key, value));
             default -> assertThat(view.compareAndSet(key, view.get(key), value)).isTrue();
         }
@@ -299,7 +299,7 @@ class ReleaseModelTest {
         reached.add("migrated");
         migrations = next;
         model.replaceAll(
-                (_, row) -> {
+                (ignored, row) -> {
                     var facts = new HashMap<String, Object>();
                     collect(convert.apply(fromFacts(from, row.facts)), facts);
                     return new Row(facts, row.expires);

@@ -140,7 +140,7 @@ class TypedBucketTest {
         assertThat(users.compareAndSet(1, user("eve", "b", "a"), user("eve"))).isTrue();
         assertThat(users.compute(1, old -> user(old.email() + "!"))).isEqualTo(user("eve!"));
         assertThat(users.get(BY_EMAIL, "eve!")).isNotNull();
-        assertThat(users.compute(1, _ -> null)).isNull();
+        assertThat(users.compute(1, ignored -> null)).isNull();
         assertThat(users.query(BY_EMAIL).count()).isZero();
     }
 
@@ -233,7 +233,7 @@ class TypedBucketTest {
             page.entries().forEach(entry -> keys.add(entry.key()));
             position = page.next();
             pages++;
-            users.rebuildIndexes((_, _) -> {});
+            users.rebuildIndexes((ignored, unused) -> {});
         } while (position != null);
 
         assertThat(keys).containsExactly(5, 4, 3, 2, 1, 0);
@@ -376,7 +376,7 @@ class TypedBucketTest {
 
         try (Snapshot snapshot = db.snapshot()) {
             users.put(1, user("bob"));
-            users.rebuildIndexes((_, _) -> {});
+            users.rebuildIndexes((ignored, unused) -> {});
             var old = Users.open(db, List.of(BY_EMAIL, byCity)).in(snapshot);
 
             assertThat(old.entry(1)).isEqualTo(before);

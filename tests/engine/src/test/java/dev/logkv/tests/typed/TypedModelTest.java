@@ -262,7 +262,7 @@ class TypedModelTest {
                             () -> {
                                 hasIndexes = false;
                                 users.rebuildIndexes(
-                                        (_, _) -> {
+                                        (ignored, unused) -> {
                                             apply(operation(false));
                                             db.sync();
                                         });
@@ -344,9 +344,9 @@ class TypedModelTest {
         assertThat(users.query().stream().toList()).isEqualTo(model.all());
         if (hasIndexes) {
             assertThat(users.query(BY_EMAIL).stream().toList())
-                    .isEqualTo(model.query(BY_EMAIL, Comparator.naturalOrder(), _ -> true));
+                    .isEqualTo(model.query(BY_EMAIL, Comparator.naturalOrder(), ignored -> true));
             assertThat(users.query(byTag).stream().toList())
-                    .isEqualTo(model.query(byTag, Comparator.naturalOrder(), _ -> true));
+                    .isEqualTo(model.query(byTag, Comparator.naturalOrder(), ignored -> true));
             assertThat(users.verifyIndexes()).isEmpty();
         }
     }

@@ -264,7 +264,7 @@ class TypedQueryTest {
                 users.query(BY_TAG)
                         .equalTo("old")
                         .filter(
-                                _ -> {
+                                ignored -> {
                                     if (!hasWritten.getAndSet(
                                             true)) { // after the selection has begun
                                         users.put(1, user("u1", "new"));

@@ -93,7 +93,7 @@ final class Application implements AutoCloseable {
         for (String topic : new TreeSet<>(driver.producedTopicNames())) {
             if (topic.endsWith("-changelog")) {
                 List<ConsumerRecord<byte[], byte[]>> log =
-                        changelogs.computeIfAbsent(topic, _ -> new ArrayList<>());
+                        changelogs.computeIfAbsent(topic, ignored -> new ArrayList<>());
                 for (TestRecord<byte[], byte[]> record :
                         driver.createOutputTopic(
                                         topic,

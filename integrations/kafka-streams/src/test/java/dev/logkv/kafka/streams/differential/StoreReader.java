@@ -158,7 +158,7 @@ final class StoreReader {
     }
 
     private static List<Object> drain(Iterator<?> entries) {
-        try (var _ = (AutoCloseable) entries) {
+        try (var ignored = (AutoCloseable) entries) {
             List<Object> found = new ArrayList<>();
             entries.forEachRemaining(found::add);
             return found;

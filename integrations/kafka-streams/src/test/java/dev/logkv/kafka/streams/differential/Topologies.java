@@ -96,7 +96,7 @@ final class Topologies {
                         left.leftJoin(
                                 builder.<String, String>globalTable(
                                         "global", Materialized.as("q-global")),
-                                (key, _) -> key,
+                                (key, ignored) -> key,
                                 BOTH));
             }
             case FOREIGN_KEY_JOIN -> foreignKeyJoin();

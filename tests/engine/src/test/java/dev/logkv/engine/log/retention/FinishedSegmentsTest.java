@@ -271,7 +271,7 @@ class FinishedSegmentsTest {
                 0,
                 SEGMENT_BYTES,
                 new Signal(),
-                _ -> {});
+                ignored -> {});
     }
 
     /** A deletion can be slow, and the writer needs its next file. */
@@ -367,7 +367,7 @@ class FinishedSegmentsTest {
                 Proxy.newProxyInstance(
                         Directory.class.getClassLoader(),
                         new Class<?>[] {Directory.class},
-                        (_, method, arguments) -> {
+                        (ignored, method, arguments) -> {
                             if (method.getName().equals("delete")) {
                                 begun.countDown();
                                 ended.await();
