@@ -57,11 +57,11 @@
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
-        <maven.compiler.release>25</maven.compiler.release>
-        <!-- The libraries and their tests clear the release, and so get these. With release 21, javac would
-             refuse java.lang.foreign, which is a preview there. Java21Test checks what they link against. -->
-        <maven.compiler.source>21</maven.compiler.source>
-        <maven.compiler.target>21</maven.compiler.target>
+        <!-- The oldest Java that a module runs on. The libraries and their tests lower it to 21. It is not
+             javac's release, which would refuse java.lang.foreign there; Java21Test checks the linkage instead. -->
+        <logkv.java>25</logkv.java>
+        <maven.compiler.source>${logkv.java}</maven.compiler.source>
+        <maven.compiler.target>${logkv.java}</maven.compiler.target>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -696,6 +696,18 @@
             <properties>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
+            </properties>
+        </profile>
+
+        <!-- Runs the tests on the JDK 21 of ./dev install. Only the libraries' modules can. -->
+        <profile>
+            <id>java-21</id>
+            <properties>
+                <test.timed>false</test.timed>
+                <omitted.groups>long &amp; !jvm</omitted.groups>
+                <locales.only/>
+                <locales.skip>true</locales.skip>
+                <jvm>${env.TEST_TOOLS}/java-21/lib/jvm/bin/java</jvm>
             </properties>
         </profile>
 

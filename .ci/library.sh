@@ -1,18 +1,20 @@
 #!/usr/bin/env bash
 # Tests LogKV as a dependency of external programs: on the class path, on the module path, nested in a
-# Spring Boot jar, in a jlink image, and in the README's example. It installs the last commit from a
+# Spring Boot jar, in a jlink image, in the README's example, and on JDK 21. It installs the last commit from a
 # clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
 export JAVA_HOME
+. "$root/.ci/tools.sh"
+jdk21=$tools/java-21/lib/jvm
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-library.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
 # Install into a temporary repository. Libraries in the local repository are not downloaded again.
 repository=$work/repository
 maven() {
-    "$root/mvnw" -B -Dmaven.repo.local="$repository" \
+    "${mvn:-$root/mvnw}" -B -Dmaven.repo.local="$repository" \
         -Dmaven.repo.local.tail="${LOGKV_REPOSITORY:-$HOME/.m2/repository}" "$@" >"$work/log" 2>&1 || {
         grep '^\[ERROR\]' "$work/log" >&2
         return 1
@@ -35,7 +37,7 @@ expect() {
 
 git clone --quiet --depth 1 "file://$root" "$work/clone"
 cd "$work/clone"
-maven -DskipTests -pl bom,lz4 -am install
+maven -DskipTests -pl bom,lz4,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
 version=$(.ci/version.sh)
 cd "$work"
 rm -rf clone
@@ -76,4 +78,18 @@ readme xml | grep -qF "<version>$version</version>" || {
 
 expect "sources for an IDE" "dev/logkv/TypedBucket.java" \
     "$JAVA_HOME/bin/jar" tf "$repository/dev/logkv/logkv/$version/logkv-$version-sources.jar" dev/logkv/TypedBucket.java
+
+# The wrapper would choose JDK 25, so its Maven is run directly. Without rocksdbjni, only LogKV can hold the counts.
+cp -R "$root/.ci/consumer-21" "$work/consumer-21"
+cd "$work/consumer-21"
+maven --version
+mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven -Dlogkv.version="$version" package
+rm target/lib/rocksdbjni-*.jar
+shop=(-cp "target/consumer.jar:target/lib/*" -Dslf4j.internal.verbosity=ERROR example.Shop "$work/shop")
+expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
+feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
+expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams" "$java" "${shop[@]}"
+expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
+expect "the JDK's members that the jars use exist in 21" "checked 7 jars" "$java" -cp "target/lib/*" \
+    "$root/tests/testkit/src/shared/java/dev/logkv/build/Java21Linkage.java" "$jdk21" target/lib/logkv-*.jar
 echo "$passed passed, 0 failed"

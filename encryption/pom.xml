@@ -15,8 +15,7 @@
     <description>Encrypts the backups of LogKV, with Tink.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
     </properties>
 
     <!-- No module descriptor: Tink's jar is not a module. -->

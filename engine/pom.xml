@@ -15,8 +15,7 @@
     <description>The storage engine. It has no runtime dependencies other than the JDK.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
         <locales.skip>false</locales.skip>
         <!-- Every other module waits for this one. -->
         <forkCount>2</forkCount>

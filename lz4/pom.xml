@@ -15,8 +15,7 @@
     <description>LZ4 compression for LogKV's table blocks, in pure Java.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
     </properties>
 
     <dependencies>

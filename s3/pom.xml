@@ -15,8 +15,7 @@
     <description>Stores the backups of LogKV in Amazon S3 or a compatible object store.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
     </properties>
 
     <!-- No module descriptor: the jars of the AWS SDK are not modules. -->

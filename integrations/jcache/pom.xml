@@ -16,8 +16,7 @@
     <description>A JCache (JSR 107) provider with persistent caches, backed by LogKV.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
         <jcache.version>1.1.1</jcache.version>
         <junit4.version>4.13.2</junit4.version>
         <hamcrest1.version>1.3</hamcrest1.version>

@@ -16,8 +16,7 @@
     <description>Kafka Streams state stores backed by LogKV.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
         <kafka.version>4.4.0</kafka.version>
         <mockito.version>5.23.0</mockito.version>
         <log4j.version>2.26.1</log4j.version>

@@ -16,8 +16,7 @@
     <description>Publishes the metrics of a LogKV store to Micrometer.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
     </properties>
 
     <dependencies>

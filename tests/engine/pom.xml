@@ -16,8 +16,7 @@
     <description>The tests of the engine that need the test kit, by subject.</description>
 
     <properties>
-        <!-- For Java 21; see the parent. -->
-        <maven.compiler.release/>
+        <logkv.java>21</logkv.java>
         <!-- Only tests: there is nothing to publish. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>

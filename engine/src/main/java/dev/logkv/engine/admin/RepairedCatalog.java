@@ -1,5 +1,6 @@
 package dev.logkv.engine.admin;
 
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
@@ -111,7 +112,7 @@ final class RepairedCatalog {
                                 Operation.NEVER);
                 byte[] value = CatalogLayout.encodeId(entry.getValue());
                 System.arraycopy(value, 0, bytes, valueAt, value.length);
-                MemorySegment operation = arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes);
+                MemorySegment operation = Segments.copyOf(bytes, arena);
                 writer.add(view.at(operation, 0), 0);
             }
         }

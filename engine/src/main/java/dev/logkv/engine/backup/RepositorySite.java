@@ -30,7 +30,7 @@ sealed interface RepositorySite {
 
         @Override
         public RepositorySite shard(int number) {
-            return new Local(path.resolve(SHARDS, Integer.toString(number)));
+            return new Local(path.resolve(SHARDS).resolve(Integer.toString(number)));
         }
 
         @Override

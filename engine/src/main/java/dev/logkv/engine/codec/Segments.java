@@ -1,5 +1,6 @@
 package dev.logkv.engine.codec;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -13,6 +14,11 @@ public final class Segments {
     private static final Class<? extends MemorySegment> NATIVE = MemorySegment.NULL.getClass();
 
     private Segments() {}
+
+    /** Returns a copy of an array in native memory, aligned for a long. */
+    public static MemorySegment copyOf(byte[] bytes, Arena arena) {
+        return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
+    }
 
     public static byte u8(MemorySegment bytes, long offset) {
         return NATIVE.isInstance(bytes)

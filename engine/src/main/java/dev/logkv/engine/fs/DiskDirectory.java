@@ -340,8 +340,7 @@ final class DiskDirectory implements Directory {
     @Override
     public @Nullable Exclusion exclude() {
         try {
-            NamedLock taken = RangeLocks.tryLock(path, RangeLocks.READERS, Mode.EXCLUSIVE);
-            return taken == null ? null : taken::close;
+            return RangeLocks.tryLock(path, RangeLocks.READERS, Mode.EXCLUSIVE);
         } catch (IOException e) {
             return null;
         }

@@ -28,10 +28,8 @@ final class DiskFile implements StoreFile {
      */
     static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
-    /** A lazily allocated buffer of zeros; read-only stores never need it. */
-    private static final class Zeros {
-        static final MemorySegment BYTES = Arena.global().allocate(CALL_BYTES).asReadOnly();
-    }
+    /** Allocated at its first use, and not by an initializer, whose failure would be final. */
+    private static volatile @Nullable MemorySegment zeros;
 
     /**
      * A successful fsync allocates nothing, so an {@link OutOfMemoryError} stands for the exception
@@ -99,7 +97,7 @@ final class DiskFile implements StoreFile {
     public void allocate(long from, long to) throws IOException {
         for (long offset = from; offset < to; ) {
             long count = Math.min(CALL_BYTES, to - offset);
-            write(offset, Zeros.BYTES.asSlice(0, count));
+            write(offset, zeros().asSlice(0, count));
             offset += count;
         }
     }
@@ -112,7 +110,7 @@ final class DiskFile implements StoreFile {
                     name + " has " + size + " bytes already, cannot extend it to " + bytes);
         }
         if (bytes > size) {
-            write(bytes - 1, Zeros.BYTES.asSlice(0, 1));
+            write(bytes - 1, zeros().asSlice(0, 1));
         }
     }
 
@@ -232,5 +230,14 @@ final class DiskFile implements StoreFile {
     @Override
     public void close() throws IOException {
         channel.close();
+    }
+
+    private static MemorySegment zeros() {
+        MemorySegment known = zeros;
+        if (known == null) {
+            known = Arena.ofAuto().allocate(CALL_BYTES).asReadOnly();
+            zeros = known;
+        }
+        return known;
     }
 }

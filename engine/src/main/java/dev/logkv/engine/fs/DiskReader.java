@@ -52,7 +52,10 @@ final class DiskReader implements PositionalReader {
         try {
             while (true) {
                 try {
-                    return read.get();
+                    // Keeps the write lock's holder on its carrier; see Scheduler.pinHolders.
+                    synchronized (target) {
+                        return read.get();
+                    }
                 } catch (InterruptedException ignored) {
                     isInterrupted = true;
                 } catch (ExecutionException e) {

@@ -2,6 +2,8 @@ package dev.logkv.engine.fs;
 
 import dev.logkv.LogKVException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,13 @@ public final class Entropy {
 
     private static synchronized SecureRandom source() {
         if (source == null) {
+            // The JDK's Security class reads this file. If it cannot, it stays unusable for the
+            // whole application.
+            Path file = Path.of(System.getProperty("java.home", ""), "conf/security/java.security");
             try {
-                DescriptorProbe.check();
+                if (Files.isReadable(file)) {
+                    Files.newInputStream(file).close();
+                }
             } catch (IOException e) {
                 throw new LogKVException.Io("cannot generate a random id: " + e.getMessage(), e);
             }

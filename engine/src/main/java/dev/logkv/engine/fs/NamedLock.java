@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** A lock from {@link Directory#tryLock}, held until it is closed or its process ends. */
 @FunctionalInterface
-public interface NamedLock extends AutoCloseable {
+public interface NamedLock extends Directory.Exclusion {
 
     /** Any number of shared holders, or one exclusive holder. */
     enum Mode {

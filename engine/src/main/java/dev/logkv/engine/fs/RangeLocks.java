@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import dev.logkv.engine.fs.NamedLock.Mode;
 import java.io.IOException;
@@ -54,15 +55,13 @@ final class RangeLocks {
     private static final Map<Object, RangeLocks> OPEN = new HashMap<>();
 
     private static final class Grant {
-        final FileLock lock;
+        /** Null only while it is being taken. */
+        @Nullable FileLock lock;
+
         final Set<Object> holders = new HashSet<>();
 
         /** A second byte of a shared range, see {@link #renew}. */
         @Nullable FileLock renewal;
-
-        Grant(FileLock lock) {
-            this.lock = lock;
-        }
     }
 
     private final Object key;
@@ -103,12 +102,16 @@ final class RangeLocks {
                 }
                 throw e;
             }
+            NamedLock taken = null;
             try {
-                return file.grant(path, range, mode);
+                taken = file.grant(path, range, mode);
+                return taken;
             } catch (IOException e) {
                 throw FileFailure.ofLock(path, e);
             } finally {
-                closeUnused();
+                if (taken == null) {
+                    closeUnused();
+                }
             }
         }
     }
@@ -147,24 +150,34 @@ final class RangeLocks {
                 DiskFileSystem.ownerOnly(path, "rw-------"));
     }
 
-    private @Nullable NamedLock grant(Path path, long range, Mode mode) throws IOException {
+    /** Allocates nothing once it has a new lock, which a full heap would then leave taken. */
+    private @Nullable NamedLock grant(Path path, Long range, Mode mode) throws IOException {
         if (inUse == null) {
             inUse = lockOneByte(IN_USE);
         }
+        Object holder = new Object();
+        NamedLock taken = () -> release(range, holder);
         Grant grant = grants.get(range);
-        if (grant == null) {
-            FileLock lock = mode == Mode.SHARED ? lockOneByte(range) : lockAll(path, range);
-            if (lock == null) {
+        if (grant != null) {
+            if (mode == Mode.EXCLUSIVE
+                    || !requireNonNull(grant.lock).isShared()
+                    || !renew(grant, range)) {
                 return null;
             }
-            grant = new Grant(lock);
-            grants.put(range, grant);
-        } else if (mode == Mode.EXCLUSIVE || !grant.lock.isShared() || !renew(grant, range)) {
-            return null;
+            grant.holders.add(holder);
+            return taken;
         }
-        Object holder = new Object();
+        grant = new Grant();
         grant.holders.add(holder);
-        return () -> release(range, holder);
+        try {
+            grants.put(range, grant);
+            grant.lock = mode == Mode.SHARED ? lockOneByte(range) : lockAll(path, range);
+            return grant.lock == null ? null : taken;
+        } finally {
+            if (grant.lock == null) {
+                grants.remove(range);
+            }
+        }
     }
 
     /**
@@ -200,13 +213,13 @@ final class RangeLocks {
         }
     }
 
-    private void release(long range, Object holder) throws IOException {
+    private void release(Long range, Object holder) throws IOException {
         synchronized (JVM_MONITOR) {
             Grant grant = grants.get(range);
             if (grant != null && grant.holders.remove(holder) && grant.holders.isEmpty()) {
                 grants.remove(range);
                 try (FileLock ignored = grant.renewal) {
-                    grant.lock.release();
+                    requireNonNull(grant.lock).release();
                 } finally {
                     closeUnused();
                 }

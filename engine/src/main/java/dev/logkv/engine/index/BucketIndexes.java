@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * and the bucket's row of codecs is rewritten afterwards. Every typed transaction watches that row
  * before it takes the layout, so it has the new layout, commits before the build, or conflicts.
  *
- * <p>Locks are taken in the order {@link #building}, this object's monitor, {@link #direct}.
+ * <p>Locks are taken in the order {@link #building}, {@link #direct}, this object's monitor.
  */
 final class BucketIndexes {
 
@@ -60,7 +60,10 @@ final class BucketIndexes {
     /** Held while indexes are added, reset or built, and during a load. */
     private final ReentrantLock building = new ReentrantLock();
 
-    /** Shared by the writes that need no transaction, because the layout is empty. */
+    /**
+     * Shared by the writes that need no transaction, because the layout is empty and no thread
+     * holds {@link #building}.
+     */
     private final StampedLock direct = new StampedLock();
 
     final IndexTrust trust;
@@ -138,24 +141,17 @@ final class BucketIndexes {
         historyReadAt = sequence;
     }
 
-    /** Records a history. */
+    /**
+     * Records a history. A writer takes it after its watch, like the layout, so once the row of
+     * codecs is rewritten, no write follows that was made under the earlier one.
+     */
     synchronized void record(History next) {
-        announce(next);
+        history = next;
         try {
             write(batch -> next.write(batch, types(), records.name()));
         } finally {
             reload();
         }
-    }
-
-    /**
-     * Gives the handles a history. A writer takes it after its lock or its watch, like the layout,
-     * so once the row of codecs is rewritten, no write follows that was made under the earlier one.
-     */
-    private void announce(History next) {
-        long stamp = direct.writeLock();
-        history = next;
-        direct.unlockWrite(stamp);
     }
 
     /**
@@ -167,7 +163,7 @@ final class BucketIndexes {
         try {
             synchronized (this) {
                 if (history != null) {
-                    announce(begun);
+                    history = begun;
                     write(this::touch);
                 }
             }
@@ -216,11 +212,25 @@ final class BucketIndexes {
 
     /** Runs an action while no other thread changes the codecs or the indexes. */
     <R> R exclusively(Supplier<R> action) {
-        building.lock();
+        beginChange();
         try {
             return action.get();
         } finally {
             building.unlock();
+        }
+    }
+
+    /**
+     * Takes {@link #building}, and waits for the writes without a transaction. The wait must be
+     * outside the monitor: on Java 21 it would keep the carrier that such a writer needs.
+     */
+    private void beginChange() {
+        building.lock();
+        try {
+            direct.unlockWrite(direct.writeLock());
+        } catch (Throwable e) {
+            building.unlock();
+            throw e;
         }
     }
 
@@ -239,17 +249,21 @@ final class BucketIndexes {
                 transaction);
     }
 
-    /** Runs a write without a transaction and returns its result, or null if there are indexes. */
+    /** Runs a write without a transaction and returns its result, or null if it needs one. */
     <R> @Nullable R writeDirectly(Supplier<@Nullable R> write) {
-        if (!layout.isEmpty()) {
+        if (!allowsDirectWrites()) {
             return null;
         }
         long stamp = direct.readLock();
         try {
-            return layout.isEmpty() ? write.get() : null;
+            return allowsDirectWrites() ? write.get() : null;
         } finally {
             direct.unlockRead(stamp);
         }
+    }
+
+    private boolean allowsDirectWrites() {
+        return !building.isLocked() && layout.isEmpty();
     }
 
     private synchronized Layout dropUndeclared() {
@@ -302,7 +316,7 @@ final class BucketIndexes {
                 }
             }
         } else if (!replaceFunctions(indexes)) {
-            building.lock();
+            beginChange();
             try {
                 RecordCodecs<?, ?> codecs = indexes.getFirst().codecs();
                 if (!codecs.isTrial()) {
@@ -409,9 +423,7 @@ final class BucketIndexes {
      */
     private IndexCheck compare(List<Live> indexes) {
         if (!indexes.isEmpty()) {
-            long stamp = direct.writeLock();
             layout = new Layout(layout.indexes(), true);
-            direct.unlockWrite(stamp);
             write(this::touch); // follows each write that was accepted before
         }
         try (Snapshot snapshot = host.db().snapshot()) {
@@ -466,7 +478,7 @@ final class BucketIndexes {
     /** Builds all indexes that are not built, after discarding the content of all if asked to. */
     void build(boolean isAnew, ProgressListener progress) {
         checkWritable();
-        building.lock();
+        beginChange();
         try {
             checkExists();
             if (isAnew) {
@@ -520,7 +532,7 @@ final class BucketIndexes {
     long load(Consumer<Load> source) {
         checkWritable();
         boolean[] isReset = {false};
-        building.lock();
+        beginChange();
         try {
             long count;
             try {
@@ -566,10 +578,7 @@ final class BucketIndexes {
     private void publish(List<Live> indexes) {
         Set<String> undeclared = rows().keySet();
         indexes.forEach(live -> undeclared.remove(live.name()));
-        var next = new Layout(indexes, !undeclared.isEmpty()); // first, since memory may run out
-        long stamp = direct.writeLock();
-        layout = next;
-        direct.unlockWrite(stamp);
+        layout = new Layout(indexes, !undeclared.isEmpty());
     }
 
     /** Returns the stored indexes by name. */

@@ -256,7 +256,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         return true;
     }
 
-    /** Runs a write without a transaction and returns its result, or null if there are indexes. */
+    /** Runs a write without a transaction and returns its result, or null if it needs one. */
     private <R> @Nullable R directly(Supplier<@Nullable R> write) {
         return bucket.writeDirectly(
                 () -> {

@@ -99,9 +99,6 @@ public final class Rows {
 
     private Rows() {}
 
-    /** Initializes this class and the codecs that it uses, which is too slow for the preloader. */
-    public static void initialize() {}
-
     /** Has no index name, so that release 045537da ignores the row. */
     static byte[] historyKey(String bucket) {
         return key(bucket + "\0history", "");

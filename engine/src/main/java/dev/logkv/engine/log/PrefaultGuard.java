@@ -47,7 +47,7 @@ final class PrefaultGuard {
         long next = pageFrom(end + STEP_BYTES);
         taken = next;
         while (touched < next) {
-            LockSupport.parkNanos(WAIT_NANOS); // the page faults would take as long
+            pause(); // the page faults would take as long
         }
         return next;
     }
@@ -96,8 +96,13 @@ final class PrefaultGuard {
     void end() {
         taken = Long.MAX_VALUE;
         while (touched != NOWHERE) {
-            LockSupport.parkNanos(WAIT_NANOS);
+            pause();
         }
+    }
+
+    /** The monitor keeps the write lock's holder on its carrier; see Scheduler.pinHolders. */
+    private synchronized void pause() {
+        LockSupport.parkNanos(WAIT_NANOS);
     }
 
     /** Rounds an offset up to a page boundary. */

@@ -182,10 +182,12 @@ public record SegmentImage(
 
     /** Zeros the file from an offset to its end, and fsyncs it. */
     public void zeroFrom(long offset) throws IOException {
+        // On Java 21, a fill crashes the JVM if a page cannot be written.
+        MemorySegment zeros = MemorySegment.ofArray(new byte[PIECE_BYTES]);
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {
                 load(at, pieceEnd(at));
-                bytes.asSlice(at, pieceEnd(at) - at).fill((byte) 0);
+                MemorySegment.copy(zeros, 0, bytes, at, pieceEnd(at) - at);
             }
             MappedReads.settle();
         } catch (InternalError e) {

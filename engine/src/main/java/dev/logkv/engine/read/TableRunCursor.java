@@ -1,7 +1,7 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
@@ -199,7 +199,7 @@ final class TableRunCursor implements SkippingCursor {
         byte[] bytes = new byte[Operation.HEADER_BYTES_MAX + key.length + Long.BYTES];
         Operation.writeHeaderAndKey(
                 bytes, 0, OperationKind.DELETE, place.bucket(), key, 0, Operation.NEVER);
-        return new Operation().at(Arena.ofAuto().allocateFrom(Layouts.U8, bytes), 0);
+        return new Operation().at(Segments.copyOf(bytes, Arena.ofAuto()), 0);
     }
 
     private @Nullable TableCursor openNext() {

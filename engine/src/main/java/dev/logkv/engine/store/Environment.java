@@ -2,11 +2,9 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Options;
 import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.fs.DescriptorProbe;
 import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
-import dev.logkv.engine.task.Preloader;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import java.time.InstantSource;
@@ -49,7 +47,6 @@ public record Environment(
      */
     public static Environment real(FileSystem fileSystem, String name, Options options) {
         StoreResources shared = StoreResources.of(options.resources());
-        Preloader.start(shared.threads(), DescriptorProbe::isAnyFree);
         return new Environment(
                 fileSystem,
                 new ThreadScheduler(

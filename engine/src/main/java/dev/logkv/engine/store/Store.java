@@ -26,7 +26,6 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.fs.MemoryFileSystem;
-import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.index.TypedBuckets;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
@@ -73,9 +72,6 @@ final class Store extends StoreBucket implements LogKV {
         this.transactions = new Transactions(parts);
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
-        if (reader == null && catalog.find(TypedBuckets.TYPES) != null) {
-            Rows.initialize(); // any bucket's first write needs it, perhaps on a full heap
-        }
         this.closer = new StoreCloser(parts, reader, feeds::close); // last: it must be closed
     }
 

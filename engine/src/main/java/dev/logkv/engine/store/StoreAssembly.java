@@ -13,6 +13,7 @@ import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.measure.Measures;
+import dev.logkv.engine.memtable.DirectMemory;
 import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
@@ -195,6 +196,7 @@ final class StoreAssembly {
                         toRebuild);
         StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures);
         WriteLock writeLock = new WriteLock();
+        scheduler.pinHolders(writeLock::isHeldByCurrentThread);
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveMemtable memtable =
                 new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer, toSync);
@@ -365,7 +367,7 @@ final class StoreAssembly {
                 health,
                 new LoadInstaller(context, flush, active, finished, loaded),
                 measures,
-                options.memoryBudget());
+                Math.min(options.memoryBudget(), DirectMemory.budgetMax()));
     }
 
     private TableSettings settings() {

@@ -21,6 +21,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.recovery.LogRecovery;
 import dev.logkv.engine.log.retention.FinishedSegments;
+import dev.logkv.engine.memtable.DirectMemory;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.TableFiles;
@@ -127,7 +128,9 @@ public final class StoreOpener {
 
     /** Opens the store in a directory of any file system. */
     public static LogKV open(Environment environment, Path directory, Options options) {
-        return open(environment, directory, options, TreeShape.of(options.tableBytes()));
+        // With tiny entries, writing a table takes nearly its size in native memory.
+        long tableBytes = Math.min(options.tableBytes(), DirectMemory.budgetMax() / 4);
+        return open(environment, directory, options, TreeShape.of(tableBytes));
     }
 
     /** Opens a store with a custom LSM tree shape. */
@@ -142,6 +145,7 @@ public final class StoreOpener {
     }
 
     private LogKV open(Path directory) {
+        DirectMemory.checkForWriting();
         FailedOpen undo = new FailedOpen(environment.scheduler());
         try {
             Store store =

@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Resources;
 import dev.logkv.engine.cache.ReadResources;
+import dev.logkv.engine.memtable.DirectMemory;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
 import dev.logkv.engine.task.EngineThreads;
@@ -18,24 +19,26 @@ public final class StoreResources implements Resources {
 
     /** The default, shared by all stores without resources of their own. */
     public static final Resources SHARED =
-            new StoreResources(EngineThreads.shared(), Arena::allocate, Long.MAX_VALUE);
+            new StoreResources(EngineThreads.shared(), Long.MAX_VALUE);
 
     private final EngineThreads threads;
     private final MemoryAllocator memory;
     private final ReadResources reads;
     private final long memoryBudget;
 
-    private StoreResources(EngineThreads threads, MemoryAllocator memory, long memoryBudget) {
+    private StoreResources(EngineThreads threads, long memoryBudget) {
         this.threads = threads;
-        this.memory = memory;
         this.reads = new ReadResources(memoryBudget, READ_THREADS_MAX);
-        this.memoryBudget = memoryBudget;
+        this.memoryBudget = Math.min(memoryBudget, DirectMemory.budgetMax());
+        this.memory =
+                this.memoryBudget == Long.MAX_VALUE
+                        ? Arena::allocate
+                        : new SharedMemory(this.memoryBudget);
     }
 
     /** See {@link Resources#own}. */
     public static Resources own(long memoryBudget) {
-        return new StoreResources(
-                new EngineThreads(), new SharedMemory(memoryBudget), memoryBudget);
+        return new StoreResources(new EngineThreads(), memoryBudget);
     }
 
     /**

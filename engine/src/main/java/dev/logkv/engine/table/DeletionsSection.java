@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.FlippedBit;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.RangeDeletion;
 import java.lang.foreign.Arena;
@@ -69,7 +70,7 @@ final class DeletionsSection {
             if (FlippedBit.correct(copy, footer.deletionsChecksum()) < 0) {
                 throw problem;
             }
-            return read(Arena.ofAuto().allocateFrom(Layouts.U8, copy), 0, copy.length, name);
+            return read(Segments.copyOf(copy, Arena.ofAuto()), 0, copy.length, name);
         }
     }
 

@@ -38,7 +38,7 @@ final class LocatorBuilder implements AutoCloseable {
     }
 
     private void spill() {
-        MemorySegment copy = arena.allocate(ValueLayout.JAVA_LONG, filled);
+        MemorySegment copy = arena.allocate((long) filled * Long.BYTES, Long.BYTES);
         MemorySegment.copy(batch, 0, copy, ValueLayout.JAVA_LONG, 0, filled);
         batches.add(copy);
         filled = 0;

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.codec.FlippedBit;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.entry.Loss;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -71,10 +72,7 @@ record SalvagedIndex(
             byte[] copy = index.toArray(Layouts.U8);
             if (FlippedBit.correct(copy, footer.indexChecksum()) >= 0) {
                 try {
-                    MemorySegment corrected =
-                            Arena.ofAuto()
-                                    .allocate(copy.length, Long.BYTES)
-                                    .copyFrom(MemorySegment.ofArray(copy));
+                    MemorySegment corrected = Segments.copyOf(copy, Arena.ofAuto());
                     BlockIndex blocks = BlockIndex.ofCopy(corrected, footer, name);
                     return new SalvagedIndex(footer, blocks, true, true);
                 } catch (LogKVException.Corruption ignored) {

@@ -24,8 +24,7 @@ public final class NodeMarker {
             throw new LogKVException.Io(
                     "%s belongs to a cluster node and is not a store. Start the node with 'logkv serve'; its stores are in %s"
                             .formatted(
-                                    directory.path(),
-                                    directory.path().resolve("shards", "N", "store")),
+                                    directory.path(), directory.path().resolve("shards/N/store")),
                     null);
         }
     }

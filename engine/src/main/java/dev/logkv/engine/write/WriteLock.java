@@ -68,7 +68,7 @@ public final class WriteLock {
         }
     }
 
-    boolean isHeldByCurrentThread() {
+    public boolean isHeldByCurrentThread() {
         return owner == Thread.currentThread();
     }
 

@@ -71,10 +71,11 @@ final class EntropyTest {
         public static void main(String[] arguments) throws Throwable {
             Path checkpoint = Path.of(arguments[0], "checkpoint");
             MethodHandle setLimit = function("setrlimit");
-            MemorySegment usual = Arena.global().allocate(JAVA_LONG, 2);
+            MemorySegment usual = Arena.global().allocate(2 * Long.BYTES, Long.BYTES);
             call(function("getrlimit"), usual);
             MemorySegment none =
-                    Arena.global().allocateFrom(JAVA_LONG, 0, usual.getAtIndex(JAVA_LONG, 1));
+                    Arena.global().allocate(2 * Long.BYTES, Long.BYTES).copyFrom(usual);
+            none.set(JAVA_LONG, 0, 0);
             try (LogKV db = LogKV.open(Path.of(arguments[0], "store"))) {
                 call(setLimit, none);
                 try {
@@ -92,7 +93,7 @@ final class EntropyTest {
         private static MethodHandle function(String name) {
             Linker linker = Linker.nativeLinker();
             return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow(name),
+                    linker.defaultLookup().find(name).orElseThrow(),
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
         }
 

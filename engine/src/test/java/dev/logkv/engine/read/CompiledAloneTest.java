@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.MethodModel;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.util.Objects;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that methods which must not be inlined into user code are too long for the JIT to inline.
  */
+@EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class CompiledAloneTest {
 
     /** HotSpot's FreqInlineSize: the maximum bytecode length of a hot method that is inlined. */
@@ -23,13 +26,13 @@ class CompiledAloneTest {
     void method_isTooLongForCallers(String type, String name) throws IOException {
         String file = "/dev/logkv/engine/" + type + ".class";
         try (InputStream bytes = Objects.requireNonNull(ReadPath.class.getResourceAsStream(file))) {
-            int longest =
-                    ClassFile.of().parse(bytes.readAllBytes()).methods().stream()
-                            .filter(method -> method.methodName().equalsString(name))
-                            .map(method -> (CodeAttribute) method.code().orElseThrow())
-                            .mapToInt(CodeAttribute::codeLength)
-                            .max()
-                            .orElseThrow();
+            int longest = 0;
+            for (MethodModel method : ClassFile.of().parse(bytes.readAllBytes()).methods()) {
+                if (method.methodName().equalsString(name)) {
+                    var code = (CodeAttribute) method.code().orElseThrow();
+                    longest = Math.max(longest, code.codeLength());
+                }
+            }
 
             assertThat(longest).isGreaterThan(TAKEN_IN_MAX);
         }

@@ -8,8 +8,8 @@ import io.micrometer.core.instrument.Clock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -21,12 +21,20 @@ final class RecentLatencies {
 
     static final long TIMER_SECONDS = 30;
 
-    /** Runs a task once, after {@link #TIMER_SECONDS}, without a thread for each store. */
+    /**
+     * Runs a task once, after {@link #TIMER_SECONDS}. The JDK's timers would not do: their thread
+     * never ends, and keeps the class loader of the code that started it.
+     */
     static final Consumer<Runnable> COMMON_TIMER =
-            task -> {
-                var ignored =
-                        ForkJoinPool.commonPool().schedule(task, TIMER_SECONDS, TimeUnit.SECONDS);
-            };
+            task ->
+                    Thread.ofVirtual()
+                            .inheritInheritableThreadLocals(false)
+                            .start(
+                                    () -> {
+                                        LockSupport.parkNanos(
+                                                TimeUnit.SECONDS.toNanos(TIMER_SECONDS));
+                                        task.run();
+                                    });
 
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
 

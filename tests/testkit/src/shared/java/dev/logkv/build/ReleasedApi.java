@@ -77,7 +77,11 @@ public final class ReleasedApi {
             return List.of();
         }
         SortedSet<String> facts = new TreeSet<>();
-        facts.add(" is " + type.toGenericString().replace(" " + name, ""));
+        String declaration = type.toGenericString().replace(" " + name, "");
+        if (type.isSealed() && !declaration.contains("sealed ")) { // Java 21 omits the word
+            declaration = declaration.replaceFirst("class|interface", "sealed $0");
+        }
+        facts.add(" is " + declaration);
         if (type.getSuperclass() != null) {
             facts.add(" extends " + type.getGenericSuperclass().getTypeName());
         }

@@ -3,6 +3,7 @@ package dev.logkv.engine.log;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
@@ -52,9 +53,8 @@ public final class RecordFuzz {
                     at + RecordFormat.HEADER_BYTES,
                     input.length);
             MemorySegment sealed =
-                    arena.allocateFrom(
-                            ValueLayout.JAVA_BYTE,
-                            SegmentSeal.sealed(bytes.toArray(ValueLayout.JAVA_BYTE)));
+                    Segments.copyOf(
+                            SegmentSeal.sealed(bytes.toArray(ValueLayout.JAVA_BYTE)), arena);
             RecordScanner scanner = new RecordScanner(sealed, header, sealed.byteSize());
             if (scanner.next()) {
                 byte[] again = written(sealed, scanner);

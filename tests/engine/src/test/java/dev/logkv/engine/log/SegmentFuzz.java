@@ -4,6 +4,7 @@ import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.Directory;
@@ -148,7 +149,7 @@ public final class SegmentFuzz {
     }
 
     private static MemorySegment copy(byte[] bytes, Arena arena) {
-        return arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes);
+        return Segments.copyOf(bytes, arena);
     }
 
     /** Recovers twice, checks that the results agree, and returns the operations. */

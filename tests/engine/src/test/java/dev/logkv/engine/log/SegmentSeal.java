@@ -2,6 +2,7 @@ package dev.logkv.engine.log;
 
 import dev.logkv.engine.codec.EnvelopeFuzz;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Segments;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -67,7 +68,7 @@ public final class SegmentSeal {
 
     private static void link(MemorySegment bytes, byte[] previous) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment before = arena.allocateFrom(ValueLayout.JAVA_BYTE, previous);
+            MemorySegment before = Segments.copyOf(previous, arena);
             SegmentHeader header = SegmentHeader.read(before, "previous", 1);
             RecordScanner scanner = new RecordScanner(before, header, before.byteSize());
             while (scanner.next()) {

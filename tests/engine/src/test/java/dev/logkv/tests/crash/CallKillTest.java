@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("core")
+@Tag("jvm")
 class CallKillTest {
 
     private static final long SEED = 1;

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and C2.
  */
 @Tag("slow")
+@Tag("jvm")
 class FailingPagesTest {
 
     /** JVM options that compile the read path early and synchronously. */

@@ -242,7 +242,7 @@ abstract class FileSystemContract {
                 StoreFile file = directory.open("f")) {
             MemorySegment mapping = file.map(4, false, arena);
             assertThatThrownBy(() -> mapping.set(ValueLayout.JAVA_BYTE, 0, (byte) 1))
-                    .isInstanceOf(IllegalArgumentException.class);
+                    .hasMessageContaining("read-only");
         }
     }
 

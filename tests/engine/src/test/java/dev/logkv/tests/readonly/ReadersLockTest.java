@@ -6,9 +6,12 @@ import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,13 +29,15 @@ class ReadersLockTest {
     /** For each line of input, prints whether the store has readers. */
     static final class Probe {
         public static void main(String[] arguments) throws IOException {
+            var input =
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             try (Directory directory = new DiskFileSystem().openDirectory(Path.of(arguments[0]))) {
-                while (IO.readln() != null) {
+                while (input.readLine() != null) {
                     boolean hasReaders;
                     try (Directory.Exclusion alone = directory.exclude()) {
                         hasReaders = alone == null;
                     }
-                    IO.println(hasReaders);
+                    System.out.println(hasReaders);
                 }
             }
         }

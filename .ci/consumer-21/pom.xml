@@ -1,0 +1,104 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- A standalone project that is built with JDK 21, without --enable-preview. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <groupId>example</groupId>
+    <artifactId>consumer-21</artifactId>
+    <version>1</version>
+
+    <properties>
+        <maven.compiler.release>21</maven.compiler.release>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <kafka.version>4.4.0</kafka.version>
+        <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    </properties>
+
+    <dependencyManagement>
+        <dependencies>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-bom</artifactId>
+                <version>${logkv.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
+        </dependencies>
+    </dependencyManagement>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-lz4</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-s3</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-encryption</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-jcache</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-kafka-streams</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-micrometer</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-streams</artifactId>
+            <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-streams-test-utils</artifactId>
+            <version>${kafka.version}</version>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <finalName>consumer</finalName>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <version>3.14.1</version>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <version>3.5.0</version>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <version>3.9.0</version>
+                <executions>
+                    <execution>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                            <includeScope>runtime</includeScope>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+</project>

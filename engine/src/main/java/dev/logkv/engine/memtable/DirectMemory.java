@@ -1,0 +1,42 @@
+package dev.logkv.engine.memtable;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
+/**
+ * The JVM's limit on the memory of arenas. Java 21 counts all of it against {@code
+ * -XX:MaxDirectMemorySize}, whose default is the size of the heap. Later versions have no limit.
+ */
+public final class DirectMemory {
+
+    /** The buffers of a flush and a compaction take about half of this. */
+    private static final long BYTES_MIN = 24 << 20;
+
+    private static final long BYTES = Runtime.version().feature() == 21 ? limit() : Long.MAX_VALUE;
+
+    private DirectMemory() {}
+
+    /** Returns the largest memory budget that leaves room for buffers and for the application. */
+    public static long budgetMax() {
+        return BYTES == Long.MAX_VALUE ? BYTES : Math.max(BYTES, BYTES_MIN) / 2;
+    }
+
+    /** Throws {@link IllegalStateException} if a store would stall at its first compaction. */
+    public static void checkForWriting() {
+        if (BYTES < BYTES_MIN) {
+            throw new IllegalStateException(
+                    ("on Java 21, a store needs at least %s MiB of direct memory, but this JVM allows %s MiB;"
+                                    + " start it with -XX:MaxDirectMemorySize=512m, or use Java 22 or later")
+                            .formatted(BYTES_MIN >> 20, BYTES >> 20));
+        }
+    }
+
+    private static long limit() {
+        long bytes =
+                Long.parseLong(
+                        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                                .getVMOption("MaxDirectMemorySize")
+                                .getValue());
+        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
+    }
+}
