@@ -19,6 +19,9 @@ public final class WriteLock {
     /** The longest that waiters take to notice a release that did not wake them. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A release wakes only the first waiter. If that is virtual, it may not get a carrier soon. */
+    private static final long FIRST_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
     private static final AtomicReferenceFieldUpdater<WriteLock, @Nullable Thread> OWNER =
             AtomicReferenceFieldUpdater.newUpdater(WriteLock.class, Thread.class, "owner");
 
@@ -35,9 +38,12 @@ public final class WriteLock {
         StackHeadroom.check();
         boolean interrupted = false;
         boolean locked = tryLock();
-        while (!locked) {
+        for (long poll = FIRST_POLL_NANOS; !locked; poll = Math.min(2 * poll, POLL_NANOS)) {
             try {
-                locked = waiters.tryAcquireNanos(1, POLL_NANOS);
+                Thread first = waiters.getFirstQueuedThread();
+                locked =
+                        waiters.tryAcquireNanos(
+                                1, first != null && first.isVirtual() ? poll : POLL_NANOS);
             } catch (InterruptedException e) {
                 interrupted = true;
             }
