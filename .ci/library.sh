@@ -79,12 +79,15 @@ readme xml | grep -qF "<version>$version</version>" || {
 expect "sources for an IDE" "dev/logkv/TypedBucket.java" \
     "$JAVA_HOME/bin/jar" tf "$repository/dev/logkv/logkv/$version/logkv-$version-sources.jar" dev/logkv/TypedBucket.java
 
-# The wrapper would choose JDK 25, so its Maven is run directly. Without rocksdbjni, only LogKV can hold the counts.
 cp -R "$root/.ci/consumer-21" "$work/consumer-21"
 cd "$work/consumer-21"
-maven --version
-mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven -Dlogkv.version="$version" package
-rm target/lib/rocksdbjni-*.jar
+# The usual JDK downloads the dependencies, because conda's does not use the system's certificate authorities.
+maven --show-version -Dlogkv.version="$version" package
+rm -r target
+# The wrapper would choose JDK 25, so its Maven is run directly.
+mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven --offline --show-version -Dlogkv.version="$version" package
+expect "a build with JDK 21" "Java version: 21" grep -o '^Java version: [0-9]*' "$work/log"
+rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams
 shop=(-cp "target/consumer.jar:target/lib/*" -Dslf4j.internal.verbosity=ERROR example.Shop "$work/shop")
 expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
 feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
