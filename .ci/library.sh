@@ -88,7 +88,7 @@ rm -r target
 mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven --offline --show-version -Dlogkv.version="$version" package
 expect "a build with JDK 21" "Java version: 21" grep -o '^Java version: [0-9]*' "$work/log"
 rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams
-shop=(-cp "target/consumer.jar:target/lib/*" -Dslf4j.internal.verbosity=ERROR example.Shop "$work/shop")
+shop=(-cp "target/consumer.jar:target/lib/*" example.Shop "$work/shop")
 expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
 feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
 expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams" "$java" "${shop[@]}"
