@@ -208,7 +208,7 @@ final class Growth {
         for (ShardReplica replica : held) {
             Path store = directory.shard(placement.shard(replica.shard())).store();
             if (!clones.reaches(store) || !clones.reaches(directory.root().resolve("shards"))) {
-                objection = store + " is on another file system than " + directory.node();
+                objection = store + " is on another file system or mount than " + directory.node();
             }
         }
         reply.putLong(placement.version())

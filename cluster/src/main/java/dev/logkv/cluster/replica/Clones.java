@@ -1,5 +1,9 @@
 package dev.logkv.cluster.replica;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.NoSuchFileException;
 import dev.logkv.LogKV;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.placement.Placement;
@@ -34,6 +38,9 @@ public final class Clones {
         }
     }
 
+    /** A name that no file has. */
+    private static final String ABSENT = "absent";
+
     private final Path root;
     private final Set<Name> present = ConcurrentHashMap.newKeySet();
 
@@ -59,8 +66,19 @@ public final class Clones {
         return present.contains(name);
     }
 
-    /** Returns whether a directory's files can be linked and renamed to and from here. */
+    /**
+     * Returns whether a directory's files can be linked and renamed to and from here. That fails
+     * even between two mounts of one file system, which only an attempt shows. The attempt changes
+     * nothing: the kernel compares the mounts before it looks for the file.
+     */
     public boolean reaches(Path directory) throws IOException {
+        try {
+            Files.move(root.resolve(ABSENT), directory.resolve(ABSENT), ATOMIC_MOVE);
+        } catch (AtomicMoveNotSupportedException _) {
+            return false;
+        } catch (NoSuchFileException _) {
+            // Subvolumes share a mount, and other kernels look for the file first.
+        }
         return Files.getFileStore(directory).equals(Files.getFileStore(root));
     }
 

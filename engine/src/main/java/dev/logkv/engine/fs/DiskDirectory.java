@@ -80,6 +80,8 @@ final class DiskDirectory implements Directory {
         this.mounts = mounts;
         this.path = path;
         this.options = options;
+        // Looking inside triggers an automount, which replaces the inode at the path.
+        boolean unused = Files.exists(path.resolve("."));
         this.inode = Inode.of(path);
     }
 

@@ -1,16 +1,22 @@
 package dev.logkv.engine.fs;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Tells local file systems from those that another machine may mount. Tests replace it. */
 class Mounts {
 
     static final Mounts SYSTEM = new Mounts();
+
+    private static final Path TABLE = Path.of("/proc/self/mountinfo");
 
     /** Types that only one kernel can mount at a time. Any other type counts as shared. */
     private static final Set<String> LOCAL =
@@ -19,13 +25,47 @@ class Mounts {
                                     + " ntfs3 overlay ramfs reiserfs rootfs tmpfs ubifs ufs vfat xfs zfs")
                             .split(" ", -1));
 
-    /** Returns whether a directory is known to be on a local file system. */
+    /** Types whose subvolumes have device numbers that the mount table does not list. */
+    private static final Set<String> WITH_SUBVOLUMES = Set.of("bcachefs", "btrfs");
+
+    /**
+     * Returns whether a directory is known to be on a local file system.
+     *
+     * <p>On Linux the JDK looks a mount up by its path, and finds the lowest of those that are
+     * stacked there. The directory's device number identifies the one that serves it.
+     */
     boolean isLocal(Path directory) {
         try {
-            return isLocalType(Files.getFileStore(directory).type());
+            Inode inode = DiskFile.IS_LINUX ? Inode.ifLeadsTo(directory) : null;
+            if (inode == null) {
+                return isLocalType(Files.getFileStore(directory).type());
+            }
+            String type = typeOf(inode.device(), Files.readAllLines(TABLE, ISO_8859_1));
+            return type == null
+                    ? WITH_SUBVOLUMES.contains(Files.getFileStore(directory).type())
+                    : isLocalType(type);
         } catch (IOException | UnsupportedOperationException e) {
             return false; // there is no mount table, as under some root directories
         }
+    }
+
+    /**
+     * Returns the type of the file system with a {@code st_dev}, or null if it is not listed.
+     *
+     * @param table lines of the form {@code ID PARENT MAJOR:MINOR ROOT PATH OPTIONS... - TYPE ...},
+     *     in whose paths spaces are escaped
+     */
+    static @Nullable String typeOf(long device, List<String> table) {
+        long major = (device >> 8) & 0xfff;
+        long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
+        String number = major + ":" + minor;
+        for (String line : table) {
+            List<String> fields = List.of(line.split(" ", -1));
+            if (fields.indexOf(number) == 2) {
+                return fields.get(fields.indexOf("-") + 1);
+            }
+        }
+        return null;
     }
 
     static boolean isLocalType(String type) {
