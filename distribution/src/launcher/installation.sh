@@ -32,8 +32,8 @@ prepare() {
         JAVA_RUNTIME_VERSION=*) jvm=$line ;;
         esac
     done 2>/dev/null <"$JAVA_HOME/release" || :
-    IFS= read -r made_for 2>/dev/null <"$state/launcher.jvm" || made_for=none
-    if [ "$made_for" != "$jvm" ] && printf '%s\n' "$jvm" 2>/dev/null >"$state/launcher.jvm"; then
+    IFS= read -r made_for 2>/dev/null <"$state/classes.jvm" || made_for=none
+    if [ "$made_for" != "$jvm" ] && printf '%s\n' "$jvm" 2>/dev/null >"$state/classes.jvm"; then
         [ ! -t 2 ] || echo "logkv: building caches to speed up later commands ..." >&2
         make_caches >/dev/null 2>&1 </dev/null || :
     fi

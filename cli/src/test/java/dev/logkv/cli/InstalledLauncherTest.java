@@ -101,11 +101,32 @@ class InstalledLauncherTest {
         assertThat(run(launcher, "put")).contains("-Xshare:auto");
         assertThat(files(home)).containsExactly("launcher.found");
 
-        String cache = home.resolve(".cache/logkv/1.0/launcher.aot").toString();
+        String cache = home.resolve(".cache/logkv/1.0/classes.aot").toString();
         assertThat(run(launcher, "put")).contains("-XX:AOTCache=" + cache);
         assertThat(files(home))
-                .containsExactly(
-                        "launcher-get.aot", "launcher.aot", "launcher.found", "launcher.jvm");
+                .containsExactly("classes-get.aot", "classes.aot", "classes.jvm", "launcher.found");
+    }
+
+    @Test
+    void caches_haveNoMachineCode_andReplaceThoseOfAnEarlierLauncher() throws Exception {
+        run(launcher, "put");
+        Path state = home.resolve(".cache/logkv/1.0");
+        Files.writeString(state.resolve("launcher.jvm"), "JAVA_RUNTIME_VERSION=\"25.0.3+9\"\n");
+        Files.createFile(state.resolve("launcher.aot"));
+        Files.createFile(state.resolve("launcher-get.aot"));
+
+        assertThat(run(launcher, "get"))
+                .contains("-XX:AOTCache=" + state.resolve("classes-get.aot"));
+        run(launcher, "serve", "--make-cache");
+
+        assertThat(files(state)).doesNotContain("launcher.aot", "launcher-get.aot");
+        for (Path cache :
+                List.of(
+                        state.resolve("classes.aot"),
+                        state.resolve("classes-get.aot"),
+                        installation.resolve("launcher/serve.aot"))) {
+            assertThat(cache).content().contains("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
+        }
     }
 
     @Test
@@ -134,13 +155,13 @@ class InstalledLauncherTest {
     void caches_areMadeAgain_forAnotherJvmInTheSamePlace() throws Exception {
         run(launcher, "put");
         run(launcher, "put");
-        Path cache = home.resolve(".cache/logkv/1.0/launcher.aot");
-        assertThat(cache).hasContent("25.0.3+9");
+        Path cache = home.resolve(".cache/logkv/1.0/classes.aot");
+        assertThat(cache).content().startsWith("25.0.3+9");
 
         installRuntime("25.0.4+7");
         run(launcher, "put");
 
-        assertThat(cache).hasContent("25.0.4+7");
+        assertThat(cache).content().startsWith("25.0.4+7");
     }
 
     @Test
@@ -166,7 +187,10 @@ class InstalledLauncherTest {
                 .contains("apt-get install");
     }
 
-    /** Installs a runtime without a compiler. Its JVM makes a cache that holds its version. */
+    /**
+     * Installs a runtime without a compiler. Its JVM makes a cache that holds its version and
+     * options.
+     */
     private void installRuntime(String version) throws IOException {
         Files.createDirectories(jdk.resolve("bin"));
         Files.writeString(
@@ -178,7 +202,7 @@ class InstalledLauncherTest {
                         """
                         #!/bin/sh
                         case $1 in
-                        -XX:AOTCacheOutput=*) printf %s 'VERSION' >"${1#*=}" ;;
+                        -XX:AOTCacheOutput=*) echo 'VERSION' "$@" >"${1#*=}" ;;
                         *) printf '%s\\n' "$@" ;;
                         esac
                         """
