@@ -48,7 +48,7 @@
             <artifactId>url-connection-client</artifactId>
             <version>${aws.version}</version>
         </dependency>
-        <!-- These are for web identities, assumed roles and single sign-on. -->
+        <!-- These are for web identities, assumed roles, single sign-on and 'aws login'. -->
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>sts</artifactId>
@@ -75,6 +75,18 @@
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>ssooidc</artifactId>
+            <version>${aws.version}</version>
+            <scope>runtime</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>signin</artifactId>
             <version>${aws.version}</version>
             <scope>runtime</scope>
             <exclusions>

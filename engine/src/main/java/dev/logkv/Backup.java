@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -68,12 +69,16 @@ public final class Backup {
      */
     public static Backup at(String location) {
         if (!location.matches("(?s)\\p{Alpha}[\\p{Alnum}+.-]+://.*")) {
+            if (location.matches("(?is)[\\s\"']*(s3:|arn:aws).*")) {
+                throw new IllegalArgumentException(
+                        "the URL must be s3://BUCKET/PREFIX, without quotes or spaces around it; for a directory of this name, start with ./");
+            }
             return in(Path.of(location));
         }
-        String scheme = location.substring(0, location.indexOf(':'));
+        String scheme = location.substring(0, location.indexOf(':')).toLowerCase(Locale.ROOT);
         for (BackupStorageProvider provider :
                 ServiceLoader.load(BackupStorageProvider.class, Backup.class.getClassLoader())) {
-            if (provider.scheme().equals(scheme)) {
+            if (provider.scheme().equalsIgnoreCase(scheme)) {
                 return in(provider.open(location));
             }
         }

@@ -1,7 +1,11 @@
 package dev.logkv.s3;
 
+import static software.amazon.awssdk.core.SdkSystemSetting.AWS_ACCESS_KEY_ID;
+import static software.amazon.awssdk.core.SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,18 +14,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.endpoint.AwsClientEndpointProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.utils.SystemSetting;
 
 /**
  * The settings that AWS's command line honors and its Java SDK does not, or not in the same way. A
@@ -31,20 +43,34 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
 
     private static final System.Logger LOG = System.getLogger(AwsSettings.class.getName());
 
-    static AwsSettings ofProcess() {
-        Map<String, String> profile;
+    private static final String DEFAULT_PROFILE = "default";
+
+    /** Reads the profile that the variables select. */
+    static AwsSettings of(Map<String, String> variables) {
+        var plain = new AwsSettings(variables, Map.of());
+        Optional<Profile> found;
         try {
-            profile =
-                    ProfileFile.defaultProfileFile()
-                            .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
-                            .map(Profile::properties)
-                            .orElse(Map.of());
+            found = ProfileFile.defaultProfileFile().profile(plain.profileName());
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
             // The SDK names neither the file nor the cause.
             ProfileFileLocation.credentialsFileLocation().ifPresent(AwsSettings::check);
             ProfileFileLocation.configurationFileLocation().ifPresent(AwsSettings::check);
             throw e;
         }
+        if (found.isEmpty() && !plain.profileName().equals(DEFAULT_PROFILE)) {
+            String problem =
+                    "the AWS profile '%s' is in neither %s nor %s"
+                            .formatted(
+                                    plain.profileName(),
+                                    ProfileFileLocation.configurationFilePath(),
+                                    ProfileFileLocation.credentialsFilePath());
+            if (plain.setting(AWS_ACCESS_KEY_ID).isEmpty()
+                    && plain.setting(AWS_WEB_IDENTITY_TOKEN_FILE).isEmpty()) {
+                throw new IllegalArgumentException(problem);
+            }
+            LOG.log(System.Logger.Level.WARNING, problem);
+        }
+        Map<String, String> profile = found.map(Profile::properties).orElse(Map.of());
         for (String name :
                 List.of("aws_access_key_id", "aws_secret_access_key", "aws_session_token")) {
             if (profile.getOrDefault(name, "").matches("[\"'].*[\"']|.*[^ -~].*")) {
@@ -55,7 +81,7 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                                 + " has quotes or characters beyond ASCII, which count as part of it");
             }
         }
-        return new AwsSettings(System.getenv(), profile);
+        return new AwsSettings(variables, profile);
     }
 
     /**
@@ -85,12 +111,41 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 "cannot read the AWS profiles in " + file + ": " + problem);
     }
 
+    String profileName() {
+        return setting(ProfileFileSystemSetting.AWS_PROFILE)
+                .or(() -> variable("AWS_DEFAULT_PROFILE"))
+                .orElse(DEFAULT_PROFILE);
+    }
+
     Region region() {
-        return SdkSystemSetting.AWS_REGION
-                .getStringValue()
+        return setting(SdkSystemSetting.AWS_REGION)
                 .or(() -> setting("AWS_DEFAULT_REGION", "region"))
                 .map(Region::of)
                 .orElse(Region.US_EAST_1);
+    }
+
+    /** Returns whether the SDK finds an endpoint other than Amazon's, after checking it. */
+    boolean hasEndpoint() {
+        try {
+            Optional<URI> endpoint =
+                    AwsClientEndpointProvider.builder()
+                            .serviceEndpointOverrideEnvironmentVariable("AWS_ENDPOINT_URL_S3")
+                            .serviceEndpointOverrideSystemProperty("aws.endpointUrlS3")
+                            .serviceProfileProperty("s3")
+                            .profileName(profileName())
+                            .resolveFromOverrides();
+            if (endpoint.stream()
+                    .allMatch(
+                            url ->
+                                    url.getHost() != null
+                                            && url.toString().matches("(?i)https?://.*"))) {
+                return endpoint.isPresent();
+            }
+        } catch (SdkClientException | IllegalArgumentException e) {
+            // Its message may contain a password.
+        }
+        throw new IllegalArgumentException(
+                "AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3 and the profile's endpoint_url must be https://HOST[:PORT] or http://HOST[:PORT], without quotes, spaces or underscores. For Amazon, leave them unset, not empty");
     }
 
     /** Returns the PEM file with the authorities that replace the JDK's. */
@@ -129,21 +184,68 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
      * after one outage of STS it would keep using the next source, such as the machine's role.
      */
     AwsCredentialsProvider credentials(SdkHttpClient http) {
-        if (SdkSystemSetting.AWS_ACCESS_KEY_ID
-                .getStringValue()
-                .filter(id -> !id.isBlank())
-                .isEmpty()) {
-            if (SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()) {
-                return StsWebIdentityTokenFileCredentialsProvider.builder()
-                        .stsClient(StsClient.builder().region(region()).httpClient(http).build())
-                        .build();
-            }
-            if (Stream.of("role_arn", "credential_process", "sso_role_name")
-                    .anyMatch(profile::containsKey)) {
-                return ProfileCredentialsProvider.create();
-            }
+        Optional<String> id = setting(AWS_ACCESS_KEY_ID);
+        if (id.isPresent()) {
+            return System.getProperty(AWS_ACCESS_KEY_ID.property()) == null
+                    ? StaticCredentialsProvider.create(keys(id.get()))
+                    : DefaultCredentialsProvider.builder().build(); // properties can change
         }
-        return DefaultCredentialsProvider.builder().build();
+        if (setting(AWS_WEB_IDENTITY_TOKEN_FILE).isPresent()) {
+            return StsWebIdentityTokenFileCredentialsProvider.builder()
+                    .stsClient(StsClient.builder().region(region()).httpClient(http).build())
+                    .build();
+        }
+        return Stream.of(
+                                "role_arn",
+                                "credential_process",
+                                "sso_role_name",
+                                "login_session",
+                                "aws_access_key_id")
+                        .anyMatch(profile::containsKey)
+                ? ofProfile()
+                : DefaultCredentialsProvider.builder().profileName(profileName()).build();
+    }
+
+    /** Without a region in the profile, the SDK would ignore the endpoint and ask Amazon's STS. */
+    private AwsCredentialsProvider ofProfile() {
+        String name = profileName();
+        ProfileFile region =
+                ProfileFile.builder()
+                        .type(ProfileFile.Type.CREDENTIALS)
+                        .content("[" + name + "]\nregion = " + region())
+                        .build();
+        var provider =
+                ProfileCredentialsProvider.builder()
+                        .profileName(name)
+                        .profileFile(
+                                ProfileFileSupplier.aggregate(
+                                        ProfileFileSupplier.defaultSupplier(), () -> region))
+                        .build();
+        return () -> {
+            try {
+                return provider.resolveCredentials();
+            } catch (IllegalArgumentException | IllegalStateException e) {
+                // Other causes may quote the secrets that a credential process has printed.
+                Throwable reason = e.getCause() instanceof IllegalStateException exit ? exit : e;
+                throw SdkClientException.create(
+                        "the AWS profile '"
+                                + name
+                                + "' gives no credentials: "
+                                + reason.getMessage());
+            }
+        };
+    }
+
+    private AwsCredentials keys(String id) {
+        String secret =
+                setting(SdkSystemSetting.AWS_SECRET_ACCESS_KEY)
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
+        return setting(SdkSystemSetting.AWS_SESSION_TOKEN)
+                .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
+                .orElseGet(() -> AwsBasicCredentials.create(id, secret));
     }
 
     /** Returns a variable that may have a name in lower case, which then takes precedence. */
@@ -155,9 +257,17 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
         return variable(variable).or(() -> Optional.ofNullable(profile.get(property)));
     }
 
+    private Optional<String> setting(SystemSetting setting) {
+        return Optional.ofNullable(System.getProperty(setting.property()))
+                .map(String::strip)
+                .filter(text -> !text.isEmpty())
+                .or(() -> variable(setting.environmentVariable()));
+    }
+
+    /** Drops the quotes and the whitespace that an environment file leaves. Empty means unset. */
     private Optional<String> variable(String name) {
         return Optional.ofNullable(variables.get(name))
-                .map(String::strip)
+                .map(text -> text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2").strip())
                 .filter(text -> !text.isEmpty());
     }
 }

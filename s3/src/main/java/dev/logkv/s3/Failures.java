@@ -92,7 +92,7 @@ final class Failures {
                                 : cause.getMessage());
         if (text.startsWith("Unable to load credentials from any")) {
             return new IOException(
-                    "found no usable AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role",
+                    "found no usable AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, name a profile that has some in AWS_PROFILE, or give the machine a role",
                     cause);
         }
         String message = operation + " failed: " + text;

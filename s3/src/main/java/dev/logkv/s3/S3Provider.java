@@ -5,7 +5,6 @@ import dev.logkv.BackupStorageProvider;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.awscore.endpoint.AwsClientEndpointProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -22,7 +21,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  */
 public final class S3Provider implements BackupStorageProvider {
     private static final Pattern URL =
-            Pattern.compile("s3://([\\w.-]{3,255})(?:/([^?]*))?(?:\\?(.*))?");
+            Pattern.compile("(?i)s3://([\\w.-]{3,255})(?:/([^?]*)(?<! ))?(?:\\?(.*))?");
 
     private static final int ATTEMPTS_MAX = 5;
 
@@ -40,10 +39,10 @@ public final class S3Provider implements BackupStorageProvider {
         if (!parts.matches()) {
             // The URL is not repeated, because it may contain a secret.
             throw new IllegalArgumentException(
-                    "the URL must be s3://BUCKET/PREFIX; credentials and the endpoint come from the AWS_ variables");
+                    "the URL must be s3://BUCKET/PREFIX, without a space at its end; credentials and the endpoint come from the AWS_ variables");
         }
         try {
-            AwsSettings settings = AwsSettings.ofProcess();
+            AwsSettings settings = AwsSettings.of(System.getenv());
             Uploads uploads = Uploads.of(parts.group(3), settings.allowsChecksumHeaders());
             return new S3Storage(
                     client(settings),
@@ -61,15 +60,13 @@ public final class S3Provider implements BackupStorageProvider {
      * closed.
      */
     private static S3Client client(AwsSettings settings) {
-        boolean hasEndpoint =
-                AwsClientEndpointProvider.builder()
-                        .serviceEndpointOverrideEnvironmentVariable("AWS_ENDPOINT_URL_S3")
-                        .serviceEndpointOverrideSystemProperty("aws.endpointUrlS3")
-                        .serviceProfileProperty("s3")
-                        .resolveFromOverrides()
-                        .isPresent();
+        boolean hasEndpoint = settings.hasEndpoint();
         SdkHttpClient http = UrlConnectionHttpClient.create(new Connections(settings));
-        return builder(http)
+        S3ClientBuilder builder = builder(http);
+        return builder.overrideConfiguration(
+                        builder.overrideConfiguration().toBuilder()
+                                .defaultProfileName(settings.profileName())
+                                .build())
                 .region(settings.region())
                 .credentialsProvider(settings.credentials(http))
                 .forcePathStyle(settings.hasPathStyle(hasEndpoint))
