@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -23,6 +24,9 @@ class LayerRuleTest {
 
     /** It includes the shaded gRPC, protobuf and Netty. */
     private static final String RATIS = "org.apache.ratis.";
+
+    /** The package of {@code LogKVDivision}. */
+    private static final String INSIDE_RATIS = RATIS + "server.impl";
 
     /** A package may use only those before it. */
     private static final List<String> LAYERS =
@@ -43,7 +47,9 @@ class LayerRuleTest {
 
     @Test
     void packages_useOnlyEarlierLayers() {
-        assertThat(CLASSES.stream().map(JavaClass::getPackageName)).hasSameElementsAs(LAYERS);
+        assertThat(CLASSES.stream().map(JavaClass::getPackageName))
+                .filteredOn(name -> !name.equals(INSIDE_RATIS))
+                .hasSameElementsAs(LAYERS);
         for (int i = 0; i < LAYERS.size() - 1; i++) {
             noClasses()
                     .that()
@@ -59,7 +65,7 @@ class LayerRuleTest {
     void ratis_isUsedOnlyByRaft() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(RAFT)
+                .resideOutsideOfPackages(RAFT, INSIDE_RATIS)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(RATIS + ".")
@@ -85,6 +91,15 @@ class LayerRuleTest {
                                     isExported(member)
                                             && namesRatis(member.getAllInvolvedRawTypes()));
         }
+    }
+
+    /** Since JDK 26, the JVM warns if the field is final. */
+    @Test
+    void fields_areNeverWrittenByReflection() {
+        assertThat(CLASSES.stream().flatMap(type -> type.getMethodCallsFromSelf().stream()))
+                .filteredOn(call -> call.getTargetOwner().isEquivalentTo(Field.class))
+                .isNotEmpty()
+                .noneMatch(call -> call.getName().matches("set(?!Accessible).*"));
     }
 
     @Test

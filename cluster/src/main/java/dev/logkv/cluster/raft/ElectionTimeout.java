@@ -1,25 +1,26 @@
 package dev.logkv.cluster.raft;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 
 /**
  * Sets the range from which Ratis picks an election timeout. Safety never depends on it.
  *
- * <p>A group copies the range when it starts, and has no method to change it. Restarting the group
- * would take many fsyncs just when they are slow, so the copy is changed by reflection.
+ * <p>A group copies the range when it starts. Restarting the group would take many fsyncs just when
+ * they are slow, so {@link LogKVDivision} replaces the copy.
  */
 final class ElectionTimeout {
+    private static final Class<?> RATIS_GROUP = LogKVDivision.class.getSuperclass();
+
     private ElectionTimeout() {}
 
     /** Sets it for the groups that start later, and for those that await their first election. */
@@ -33,11 +34,8 @@ final class ElectionTimeout {
     }
 
     /** Sets it for a running group. */
-    static void set(DivisionProperties group, long millis) {
-        // Ratis reads both without a lock, and needs the minimum not to exceed the maximum.
-        boolean grows = millis > group.minRpcTimeoutMs();
-        write(group, grows ? "rpcTimeoutMax" : "rpcTimeoutMin", grows ? max(millis) : min(millis));
-        write(group, grows ? "rpcTimeoutMin" : "rpcTimeoutMax", grows ? min(millis) : max(millis));
+    static void set(RaftServer.Division group, long millis) {
+        ((LogKVDivision) group).setTimeouts(min(millis), max(millis));
     }
 
     /**
@@ -47,14 +45,13 @@ final class ElectionTimeout {
     static void restart(RaftServer.Division group) {
         try {
             Method follow =
-                    group.getClass()
-                            .getDeclaredMethod(
-                                    "changeToFollower",
-                                    long.class,
-                                    boolean.class,
-                                    boolean.class,
-                                    Object.class,
-                                    AtomicBoolean.class);
+                    RATIS_GROUP.getDeclaredMethod(
+                            "changeToFollower",
+                            long.class,
+                            boolean.class,
+                            boolean.class,
+                            Object.class,
+                            AtomicBoolean.class);
             follow.setAccessible(true);
             synchronized (group) {
                 DivisionInfo info = group.getInfo();
@@ -79,7 +76,7 @@ final class ElectionTimeout {
     /** Makes a follower that knows no leader a candidate. It takes the group's lock too. */
     static void expire(RaftServer.Division group) {
         try {
-            Method stand = group.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
+            Method stand = RATIS_GROUP.getDeclaredMethod("changeToCandidate", boolean.class);
             stand.setAccessible(true);
             synchronized (group) {
                 DivisionInfo info = group.getInfo();
@@ -91,16 +88,6 @@ final class ElectionTimeout {
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot start an election", e);
-        }
-    }
-
-    private static void write(DivisionProperties group, String name, TimeDuration value) {
-        try {
-            Field field = group.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            field.set(group, value);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Ratis is not supported", e);
         }
     }
 

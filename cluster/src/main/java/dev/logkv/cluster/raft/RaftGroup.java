@@ -131,7 +131,7 @@ public final class RaftGroup {
         // Ratis may combine an old minimum with a new maximum, so the ranges must overlap.
         long next = Math.max(millis, current * 2 / 3);
         if (next != current) {
-            ElectionTimeout.set(division.properties(), next);
+            ElectionTimeout.set(division, next);
             ElectionTimeout.set(server.getProperties(), next);
             timerMillisMax.accumulateAndGet(current, Math::max);
         }
@@ -326,7 +326,7 @@ public final class RaftGroup {
         return division;
     }
 
-    static void check(RaftClientReply reply) throws IOException {
+    private static void check(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(reply.getException());
         }

@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.util.ExitUtils;
 
 /** The node's Ratis server, which runs the groups of all its replicas on one port. Thread-safe. */
@@ -109,14 +109,7 @@ public final class RaftHost implements Closeable {
         RaftServerConfigKeys.setStorageDir(
                 server.getProperties(), List.of(directory.root().toFile()));
         try {
-            RaftGroup.check(
-                    server.groupManagement(
-                            GroupManagementRequest.newAdd(
-                                    caller.id(),
-                                    server.getId(),
-                                    caller.nextCall(),
-                                    org.apache.ratis.protocol.RaftGroup.valueOf(group),
-                                    false)));
+            LogKVDivision.add(server, group, machine);
         } finally {
             machines.remove(group);
         }

@@ -1,0 +1,102 @@
+package org.apache.ratis.server.impl;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.Preconditions;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A member of a Raft group whose timeouts can change while it runs. Internal to LogKV.
+ *
+ * <p>Ratis keeps them in final fields, but always reads them through {@link #properties}. Only a
+ * class in its package can override that method.
+ */
+@NullMarked
+public final class LogKVDivision extends RaftServerImpl {
+    private record Timeouts(
+            TimeDuration minRpcTimeout,
+            TimeDuration maxRpcTimeout,
+            TimeDuration rpcSleepTime,
+            TimeDuration rpcSlownessTimeout)
+            implements DivisionProperties {}
+
+    private volatile DivisionProperties timeouts = super.properties();
+
+    private LogKVDivision(RaftServer server, RaftGroupId id, StateMachine machine)
+            throws IOException {
+        super(
+                RaftGroup.valueOf(id),
+                machine,
+                (RaftServerProxy) server,
+                RaftStorage.StartupOption.RECOVER);
+    }
+
+    /**
+     * Starts a group from its files, as {@link RaftServer#groupManagement} does: on the server's
+     * thread for that, which is never interrupted, and for which the server waits when it closes.
+     */
+    public static void add(RaftServer server, RaftGroupId id, StateMachine machine)
+            throws IOException {
+        Supplier<ExecutorService> thread = read(server, "implExecutor");
+        Map<RaftGroupId, CompletableFuture<RaftServerImpl>> groups =
+                read(read(server, "impls"), "map");
+        Callable<Boolean> start =
+                () -> {
+                    Preconditions.assertTrue(!groups.containsKey(id), "the group is running");
+                    var group = new LogKVDivision(server, id, machine);
+                    groups.put(id, CompletableFuture.completedFuture(group));
+                    try {
+                        return group.start();
+                    } catch (Throwable failure) {
+                        groups.remove(id);
+                        throw failure;
+                    }
+                };
+        try {
+            thread.get().submit(start).get();
+        } catch (ExecutionException e) {
+            throw IOUtils.toIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw IOUtils.toInterruptedIOException("interrupted while " + id + " starts", e);
+        }
+    }
+
+    @SuppressWarnings({
+        "unchecked",
+        "TypeParameterUnusedInFormals"
+    }) // the fields' types are generic
+    private static <T> T read(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return (T) field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis is not supported", e);
+        }
+    }
+
+    @Override
+    public DivisionProperties properties() {
+        return timeouts;
+    }
+
+    /** Sets the range of the election timeout. */
+    public void setTimeouts(TimeDuration min, TimeDuration max) {
+        timeouts = new Timeouts(min, max, timeouts.rpcSleepTime(), timeouts.rpcSlownessTimeout());
+    }
+}
