@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import dev.logkv.engine.admin.StoreAdmin;
+import dev.logkv.engine.fs.SystemFiles;
 import dev.logkv.engine.store.StoreOpener;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +145,15 @@ public interface LogKV extends Bucket, AutoCloseable {
      */
     static Compression compressionOf(Path directory) {
         return StoreOpener.compressionOf(directory);
+    }
+
+    /**
+     * Returns whether an operating system, a file server or a tool puts files of this name into
+     * directories, such as {@code lost+found}, {@code .DS_Store} and {@code Thumbs.db}. LogKV
+     * ignores them, so a directory with nothing else counts as empty.
+     */
+    static boolean isSystemFile(String name) {
+        return SystemFiles.matches(name);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.logkv.cli.backup;
 
 import dev.logkv.Backup;
+import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
@@ -178,7 +179,9 @@ public final class ClusterRestore {
         if (Files.exists(staging)) {
             try (Stream<Path> stores = Files.list(staging)) {
                 for (Path store : stores.toList()) {
-                    EngineTools.reopenRestore(store);
+                    if (!LogKV.isSystemFile(store.toFile().getName())) {
+                        EngineTools.reopenRestore(store);
+                    }
                 }
             }
         }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.demo;
 
+import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
@@ -129,7 +130,7 @@ public final class DemoCommand implements Callable<Integer> {
     private static Path emptyDirectory(Path directory) throws IOException {
         if (Files.exists(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
-                if (files.findAny().isPresent()) {
+                if (!files.allMatch(file -> LogKV.isSystemFile(file.toFile().getName()))) {
                     throw CommandFailure.usage(
                             directory + " is not empty; the demo needs a new or empty directory");
                 }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.serve;
 
+import dev.logkv.LogKV;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -56,6 +57,7 @@ final class RedisFiles {
         var files = new ArrayList<Path>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, NAMES)) {
             entries.forEach(files::add);
+            files.removeIf(file -> LogKV.isSystemFile(file.toFile().getName()));
         } catch (IOException | DirectoryIteratorException _) {
             // The directory may be new, and the server need not be allowed to list its parent.
         }

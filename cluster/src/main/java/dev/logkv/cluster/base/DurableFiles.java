@@ -1,5 +1,6 @@
 package dev.logkv.cluster.base;
 
+import dev.logkv.LogKV;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,11 +8,14 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +79,21 @@ public final class DurableFiles {
                             isDirectory ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
+        }
+    }
+
+    /**
+     * Returns the sorted names in a directory, without {@linkplain LogKV#isSystemFile the system's
+     * files}; none if it does not exist.
+     */
+    public static List<String> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> !LogKV.isSystemFile(name))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
         }
     }
 

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -19,7 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Turns a directory into a node's, before the node founds or joins a cluster. Layout:
@@ -54,9 +52,7 @@ final class DirectoryConversion {
 
     /** Names that say nothing about what a directory is used for. */
     private static final Pattern NEUTRAL =
-            Pattern.compile(
-                    "node|shards(\\.tmp.*)?|marker\\.tmp|LOCK(\\.new)?|READERS|lost\\+found|\\..*"
-                            + "|System Volume Information|\\$RECYCLE\\.BIN");
+            Pattern.compile("node|shards(\\.tmp.*)?|marker\\.tmp|LOCK(\\.new)?|READERS|\\..*");
 
     private final Path directory;
     private final Runnable crashPoint;
@@ -237,7 +233,7 @@ final class DirectoryConversion {
         if (isMarked()) {
             return;
         }
-        for (String name : list(directory)) {
+        for (String name : DurableFiles.list(directory)) {
             if (!NEUTRAL.matcher(name).matches()) {
                 throw new IllegalStateException(
                         "%s contains '%s', and is neither a store nor a node's directory. Use an empty directory"
@@ -274,24 +270,15 @@ final class DirectoryConversion {
     }
 
     private List<String> shardNames() throws IOException {
-        return list(directory.resolve(SHARDS)).stream()
+        return DurableFiles.list(directory.resolve(SHARDS)).stream()
                 .filter(name -> !name.startsWith("."))
                 .toList();
     }
 
     private static List<String> storeFiles(Path store) throws IOException {
-        return list(store).stream()
+        return DurableFiles.list(store).stream()
                 .filter(name -> STORE_FILE.matcher(name).matches() && !name.equals(MARKER))
                 .toList();
-    }
-
-    /** Returns the sorted names in a directory, or none if it does not exist. */
-    private static List<String> list(Path path) throws IOException {
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
-        }
     }
 
     /** Renames within a directory, durably, and after the moves into what is renamed. */

@@ -81,7 +81,11 @@ final class NodeDirectory implements Closeable {
 
     /** Records an empty node's id. Any replicas are from a founding that it has not finished. */
     void becomeCandidate(String id) throws IOException {
-        DurableFiles.deleteTree(root.resolve("shards"));
+        for (String name : DurableFiles.list(root.resolve("shards"))) {
+            if (Character.isDigit(name.charAt(0))) {
+                DurableFiles.deleteTree(root.resolve("shards", name));
+            }
+        }
         Files.deleteIfExists(charterFile(root));
         DurableFiles.write(candidateFile(root), new Encoder().putString(id).toBytes());
     }

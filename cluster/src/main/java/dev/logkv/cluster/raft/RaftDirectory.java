@@ -35,11 +35,14 @@ public record RaftDirectory(Path root, ShardId shard) {
     /** Returns whether a directory contains a segment of any group's log. */
     public static boolean hasLog(Path root) throws IOException {
         if (!Files.isDirectory(root)) {
-            return false;
+            return LogSegmentPath.matchLogSegment(root) != null;
         }
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.anyMatch(file -> LogSegmentPath.matchLogSegment(file) != null);
+        for (String name : DurableFiles.list(root)) {
+            if (hasLog(root.resolve(name))) {
+                return true;
+            }
         }
+        return false;
     }
 
     /** Returns whether the replica has a vote and a log. If not, it must not be a voter. */

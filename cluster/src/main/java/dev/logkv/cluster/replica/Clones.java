@@ -2,15 +2,15 @@ package dev.logkv.cluster.replica;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.NoSuchFileException;
 import dev.logkv.LogKV;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
@@ -48,15 +48,12 @@ public final class Clones {
     public Clones(Path node) throws IOException {
         root = node.resolve("clones");
         DurableFiles.createDirectories(root);
-        try (var paths = Files.newDirectoryStream(root)) {
-            for (Path path : paths) {
-                String name = String.valueOf(path.getFileName());
-                if (name.matches("\\d{1,5}-\\d{1,9}")) {
-                    String[] parts = name.split("-", 2);
-                    present.add(new Name(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])));
-                } else {
-                    DurableFiles.deleteRecursively(path);
-                }
+        for (String name : DurableFiles.list(root)) {
+            if (name.matches("\\d{1,5}-\\d{1,9}")) {
+                String[] parts = name.split("-", 2);
+                present.add(new Name(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])));
+            } else {
+                DurableFiles.deleteRecursively(root.resolve(name));
             }
         }
     }

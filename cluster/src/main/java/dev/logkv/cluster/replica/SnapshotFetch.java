@@ -143,12 +143,10 @@ final class SnapshotFetch {
         isVerified &= !kept.isEmpty();
         receivedBytes.set(kept.stream().mapToLong(RemoteFile::bytes).sum());
         DurableFiles.createDirectories(target);
-        try (var present = Files.newDirectoryStream(target)) {
-            for (Path path : present) {
-                if (!kept.contains(
-                        new RemoteFile(String.valueOf(path.getFileName()), Files.size(path)))) {
-                    DurableFiles.deleteRecursively(path);
-                }
+        for (String name : DurableFiles.list(target)) {
+            Path path = target.resolve(name);
+            if (!kept.contains(new RemoteFile(name, Files.size(path)))) {
+                DurableFiles.deleteRecursively(path);
             }
         }
     }

@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,18 +94,16 @@ public final class SnapshotSource {
         UUID id = UUID.randomUUID();
         Path directory = Files.createDirectories(root).resolve(id.toString());
         replica.store().checkpoint(directory);
-        try (Stream<Path> paths = Files.walk(directory)) {
-            List<Path> files = paths.filter(Files::isRegularFile).toList();
-            sessions.put(id, new Session(directory, files, new AtomicLong(clock.nanos())));
-            reply.putUuid(id)
-                    .putLong(index)
-                    .putAll(
-                            files,
-                            file ->
-                                    reply.putString(directory.relativize(file).toString())
-                                            .putLong(file.toFile().length()))
-                    .putUuid(replica.replicaStore().opening());
-        }
+        List<Path> files = DurableFiles.list(directory).stream().map(directory::resolve).toList();
+        sessions.put(id, new Session(directory, files, new AtomicLong(clock.nanos())));
+        reply.putUuid(id)
+                .putLong(index)
+                .putAll(
+                        files,
+                        file ->
+                                reply.putString(directory.relativize(file).toString())
+                                        .putLong(file.toFile().length()))
+                .putUuid(replica.replicaStore().opening());
     }
 
     private void read(Decoder request, Encoder reply) throws IOException {

@@ -165,7 +165,7 @@ record RepositoryPaths(
         }
         if (fileSystem.isDirectory(target)) {
             try (Directory directory = fileSystem.openDirectoryForReading(target)) {
-                StoreRestore.checkEmpty(fileSystem, directory);
+                StoreRestore.checkEmpty(directory);
             }
         }
     }

@@ -93,9 +93,9 @@ final class StoreRestore {
         boolean isNew = !fileSystem.isDirectory(target);
         LogEnd end;
         try (Directory directory = fileSystem.openDirectory(target)) {
-            checkEmpty(fileSystem, directory); // before the lock file is created
+            checkEmpty(directory); // before the lock file is created
             directory.lock();
-            checkEmpty(fileSystem, directory);
+            checkEmpty(directory);
             try {
                 keepDownloaded(directory);
                 checkSpace(directory);
@@ -121,17 +121,9 @@ final class StoreRestore {
         return end;
     }
 
-    /**
-     * Checks that a directory is empty or a new volume, or contains only an interrupted restore.
-     */
-    static void checkEmpty(FileSystem fileSystem, Directory directory) throws IOException {
-        boolean isEmpty =
-                directory.isEmpty()
-                        || (directory.list().isEmpty()
-                                && fileSystem
-                                        .subdirectories(directory.path())
-                                        .equals(List.of("lost+found")));
-        if (!isEmpty && !StoredManifest.isRestoring(directory)) {
+    /** Checks that a directory is empty, or contains only an interrupted restore. */
+    static void checkEmpty(Directory directory) throws IOException {
+        if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
                     directory.path() + " is not empty; restore into a new or empty directory");
         }

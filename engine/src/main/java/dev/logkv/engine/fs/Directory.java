@@ -30,10 +30,10 @@ public interface Directory extends AutoCloseable {
         return Arena.ofShared();
     }
 
-    /** Returns the names of the regular files, sorted. */
+    /** Returns the names of the regular files, sorted, without {@link SystemFiles}. */
     List<String> list() throws IOException;
 
-    /** Returns whether the directory has no subdirectories and no files other than lock files. */
+    /** Returns whether the directory has nothing but lock files and {@link SystemFiles}. */
     default boolean isEmpty() throws IOException {
         return list().isEmpty();
     }

@@ -131,7 +131,8 @@ final class DiskDirectory implements Directory {
                 || name.equals(DirectoryLock.UNFINISHED)
                 || name.equals(RangeLocks.NAME)
                 || name.startsWith(LeaseFile.PREFIX)
-                || name.endsWith(BusyFiles.SUFFIX);
+                || name.endsWith(BusyFiles.SUFFIX)
+                || SystemFiles.matches(name);
     }
 
     @Override

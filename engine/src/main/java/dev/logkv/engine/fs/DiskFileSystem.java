@@ -2,6 +2,7 @@ package dev.logkv.engine.fs;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -113,7 +114,13 @@ public final class DiskFileSystem implements FileSystem {
                 Files.deleteIfExists(lease);
             }
             BusyFiles.moveToParent(path);
-            Files.delete(path);
+            try {
+                Files.delete(path);
+            } catch (DirectoryNotEmptyException e) {
+                if (!new DiskDirectory(path, mounts).isEmpty()) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -147,8 +154,11 @@ public final class DiskFileSystem implements FileSystem {
             for (Path entry : entries.toList()) {
                 // Unlike Files.isDirectory, this does not take an I/O error for absence.
                 try {
-                    if (Files.readAttributes(entry, BasicFileAttributes.class).isDirectory()) {
-                        names.add(String.valueOf(entry.getFileName()));
+                    String name = String.valueOf(entry.getFileName());
+                    if (!SystemFiles.matches(name)
+                            && Files.readAttributes(entry, BasicFileAttributes.class)
+                                    .isDirectory()) {
+                        names.add(name);
                     }
                 } catch (NoSuchFileException deleted) {
                     // It was deleted after the listing, or is a dangling link.

@@ -50,6 +50,7 @@ public interface FileSystem {
 
     /**
      * Deletes a directory that contains nothing but lock files. Does nothing if it does not exist.
+     * A directory with {@link SystemFiles} stays.
      */
     void deleteDirectory(Path path) throws IOException;
 
@@ -63,8 +64,8 @@ public interface FileSystem {
     boolean isDirectory(Path path) throws IOException;
 
     /**
-     * Returns the names of the directories in a directory; none if it does not exist, or is not on
-     * a disk.
+     * Returns the names of the directories in a directory, without {@link SystemFiles}; none if it
+     * does not exist, or is not on a disk.
      */
     default List<String> subdirectories(Path path) throws IOException {
         return List.of();

@@ -1,5 +1,6 @@
 package dev.logkv.kafka.streams;
 
+import dev.logkv.LogKV;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,8 +132,10 @@ record TaskDirectory(Path path) {
             addBucket(file, buckets);
         }
         for (Path task : children(instance)) {
-            for (Path file : children(task.resolve(FILES))) {
-                addBucket(file, buckets);
+            if (!LogKV.isSystemFile(task.getFileName().toString())) {
+                for (Path file : children(task.resolve(FILES))) {
+                    addBucket(file, buckets);
+                }
             }
         }
         return buckets;
@@ -148,9 +151,12 @@ record TaskDirectory(Path path) {
         }
     }
 
+    /** A state store may be named like a system's file, so those are read too, as any bytes. */
     private static void addBucket(Path file, Set<String> buckets) throws IOException {
         try {
-            buckets.add(Files.readString(file, StandardCharsets.UTF_8));
+            if (!Files.isDirectory(file)) {
+                buckets.add(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            }
         } catch (NoSuchFileException e) {
             // concurrently deleted, or a temporary file that was renamed
         }
