@@ -22,6 +22,7 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.SharedThreads;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.StoreCommitter;
 import java.net.InetAddress;
@@ -39,6 +40,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -255,11 +258,13 @@ public final class LogKVServer implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node's options are incomplete, or contradict the
      *     address that its directory has recorded
-     * @throws IllegalStateException if the directory or the cluster refuses the node
+     * @throws IllegalStateException if the directory or the cluster refuses the node, or Netty is
+     *     older than 4.2
      * @throws dev.logkv.LogKVException for the reasons of {@link LogKV#open(Path)}
      * @see #start(LogKV, ServerOptions)
      */
     public static LogKVServer start(Path directory, ServerOptions options) {
+        prepareProcess();
         NodeStartup node = NodeStartup.of(directory, options).orElse(null);
         if (node != null) {
             return start(node.open(shardPreparer()), node.options());
@@ -283,6 +288,7 @@ public final class LogKVServer implements AutoCloseable {
      * @throws dev.logkv.LogKVException.UnsupportedFormat if a newer release wrote the Redis keys
      */
     public static LogKVServer start(LogKV store, ServerOptions options) {
+        prepareProcess();
         if (options.cluster().foundsOrJoins() || options.cluster().describesNode()) {
             throw new IllegalArgumentException(
                     "a node of a cluster opens its own stores; start it with a directory");
@@ -293,6 +299,24 @@ public final class LogKVServer implements AutoCloseable {
                     "the store was opened without the server's diskBytesMax; open it with ServerOptions.storeOptions()");
         }
         return start(store, options, UnaryOperator.identity());
+    }
+
+    /** Checks Netty, which Spring Boot 3 replaces with 4.1, and starts the JDK's timer thread. */
+    private static void prepareProcess() {
+        try {
+            Class.forName(
+                    "io.netty.channel.IoEventLoop", false, LogKVServer.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "the server needs Netty 4.2, but the application has an older one or none. With Spring Boot's parent POM, add"
+                            + " <netty.version>4.2.21.Final</netty.version> to <properties>; otherwise import that version of io.netty:netty-bom",
+                    e);
+        }
+        SharedThreads.start(
+                () ->
+                        ForkJoinPool.commonPool()
+                                .schedule(() -> {}, 0, TimeUnit.SECONDS)
+                                .cancel(false));
     }
 
     /** Serves a store with a decorator around its committer. */

@@ -4,6 +4,7 @@ import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.SharedThreads;
 import dev.logkv.server.spi.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.TimeoutExecutor;
 
 /** The node's Ratis server, which runs the groups of all its replicas on one port. Thread-safe. */
 public final class RaftHost implements Closeable {
@@ -51,7 +54,12 @@ public final class RaftHost implements Closeable {
     public RaftHost(String id, NodeSettings settings, PeerNetwork network, NodeClock clock)
             throws IOException {
         this.settings = settings;
+        Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
+        if (ofApplication != null) {
+            Thread.setDefaultUncaughtExceptionHandler(ofApplication); // Ratis has replaced it
+        }
+        SharedThreads.start(RaftHost::startTimers);
         var parameters = new Parameters();
         Appender.setClock(parameters, clock);
         GrpcConfigKeys.Server.setServicesCustomizer(
@@ -91,6 +99,13 @@ public final class RaftHost implements Closeable {
                             + ": "
                             + Problems.rootMessage(e),
                     e);
+        }
+    }
+
+    /** Ratis starts one of its timer threads for each pending task, and never stops them. */
+    private static void startTimers() {
+        for (int i = 0; i < TimeoutExecutor.MAXIMUM_POOL_SIZE; i++) {
+            TimeoutExecutor.getInstance().onTimeout(TimeDuration.ONE_SECOND, () -> {}, _ -> {});
         }
     }
 
