@@ -50,7 +50,8 @@ final class LayerRule {
                     "dev.logkv.LogKV",
                     Set.of(
                             "dev.logkv.engine.store.StoreOpener",
-                            "dev.logkv.engine.admin.StoreAdmin"),
+                            "dev.logkv.engine.admin.StoreAdmin",
+                            "dev.logkv.engine.fs.SystemFiles"),
                     "dev.logkv.Backup",
                     Set.of("dev.logkv.engine.backup"),
                     "dev.logkv.Bucket",
