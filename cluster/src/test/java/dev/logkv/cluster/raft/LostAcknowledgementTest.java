@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
@@ -50,7 +51,10 @@ class LostAcknowledgementTest {
     private static FollowerInfo anyFollower(RaftGroup group) throws ReflectiveOperationException {
         Object appenders = group.division();
         for (String getter : List.of("getRole", "getLeaderStateNonNull", "getLogAppenders")) {
-            Method method = appenders.getClass().getDeclaredMethod(getter);
+            Class<?> type = appenders.getClass();
+            Method method =
+                    (type == LogKVDivision.class ? type.getSuperclass() : type)
+                            .getDeclaredMethod(getter);
             method.setAccessible(true);
             appenders = method.invoke(appenders);
         }
