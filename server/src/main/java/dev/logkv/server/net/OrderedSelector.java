@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 final class OrderedSelector extends AbstractSelector {
     static final SelectorProvider PROVIDER = new Provider();
 
-    private final Selector delegate = Selector.open();
+    private final Selector delegate;
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
 
     private final Consumer<SelectionKey> collect = this::collect;
+    private boolean hasRepeatedKey;
 
-    private OrderedSelector() throws IOException {
+    OrderedSelector(Selector delegate) {
         super(PROVIDER);
+        this.delegate = delegate;
     }
 
     @Override
@@ -57,17 +59,17 @@ final class OrderedSelector extends AbstractSelector {
 
     @Override
     public int selectNow() throws IOException {
-        return delegate.selectNow(collect);
+        return mergeOperations(delegate.selectNow(collect));
     }
 
     @Override
     public int select(long timeoutMillis) throws IOException {
-        return delegate.select(collect, timeoutMillis);
+        return mergeOperations(delegate.select(collect, timeoutMillis));
     }
 
     @Override
     public int select() throws IOException {
-        return delegate.select(collect);
+        return mergeOperations(delegate.select(collect));
     }
 
     @Override
@@ -84,14 +86,27 @@ final class OrderedSelector extends AbstractSelector {
     /** The heap may have filled up while the loop was blocked. */
     private void collect(SelectionKey key) {
         HeapReserve.await();
-        selected.add(key);
+        hasRepeatedKey |= !selected.add(key);
+    }
+
+    /**
+     * On macOS, a key is reported once for each operation, and keeps only the last. A selection
+     * without a consumer gives it all of them.
+     */
+    private int mergeOperations(int keyCount) throws IOException {
+        if (hasRepeatedKey) {
+            hasRepeatedKey = false;
+            delegate.selectNow();
+            delegate.selectedKeys().clear();
+        }
+        return keyCount;
     }
 
     /** Opens ordered selectors, and the JDK's own channels. */
     private static final class Provider extends SelectorProvider {
         @Override
         public AbstractSelector openSelector() throws IOException {
-            return new OrderedSelector();
+            return new OrderedSelector(Selector.open());
         }
 
         @Override
