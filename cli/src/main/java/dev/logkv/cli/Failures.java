@@ -50,7 +50,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                         failure instanceof UnmatchedArgumentException unmatched
                                 ? words(unmatched, command)
                                 : String.valueOf(failure.getMessage())));
-        err().println("see '" + help + "'");
+        err().print("see '" + help + "'\n");
         return ExitCodes.USAGE;
     }
 

@@ -34,7 +34,9 @@ public final class DiskStores implements Stores {
      * @param options used to open them; the event listener and the compression are overridden
      */
     public DiskStores(Options.Builder options, PrintStream news) {
-        this(options, (String message) -> news.println("logkv: " + KeyText.onOneLine(message)));
+        this(
+                options,
+                (String message) -> news.print("logkv: " + KeyText.onOneLine(message) + "\n"));
     }
 
     /** Creates a source of stores that passes its messages to a consumer, unescaped. */

@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 
 /**
  * The standard streams of a command, and its Ctrl-C flag. Results go to {@link #out} and
- * diagnostics to {@link #err}, both in UTF-8 regardless of the locale.
+ * diagnostics to {@link #err}, both in UTF-8 and with LF line ends on every system.
  */
 public final class Streams {
 
@@ -98,7 +98,7 @@ public final class Streams {
 
     /** Prints a one-line diagnostic, with control characters escaped. */
     public void say(String message) {
-        err.println("logkv: " + KeyText.onOneLine(message));
+        err.print("logkv: " + KeyText.onOneLine(message) + "\n");
     }
 
     /** Asks the running command to stop. May be called by any thread. */
