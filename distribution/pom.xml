@@ -121,7 +121,7 @@
                                 <data>
                                     <src>${unpacked}</src>
                                     <type>directory</type>
-                                    <includes>bin/**,launcher/find-jdk25.sh</includes>
+                                    <includes>bin/logkv,launcher/find-jdk25.sh</includes>
                                     <mapper>
                                         <type>perm</type>
                                         <prefix>/usr/share/logkv</prefix>

@@ -11,4 +11,11 @@
     <componentDescriptors>
         <componentDescriptor>command.xml</componentDescriptor>
     </componentDescriptors>
+    <files>
+        <file>
+            <source>${maven.multiModuleProjectDirectory}/logkv.cmd</source>
+            <outputDirectory>bin</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
 </assembly>

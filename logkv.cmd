@@ -1,0 +1,67 @@
+@echo off
+rem Runs the LogKV command line on Windows, with Java 25 or newer. In a checkout, it builds on first use
+rem and after Git sees a change. The portable archive ships the same script in bin.
+setlocal EnableExtensions DisableDelayedExpansion
+set "here=%~dp0"
+
+set "java=%JAVA_HOME%\bin\java.exe"
+if defined JAVA_HOME call :check_java
+if defined JAVA_HOME if not errorlevel 1 goto found
+rem Maven, too, then uses the PATH.
+set "JAVA_HOME="
+set "java=java"
+call :check_java
+if not errorlevel 1 goto found
+echo LogKV needs Java 25 or newer, and found none in JAVA_HOME or on the PATH. Install a JDK, for example with >&2
+echo "winget install EclipseAdoptium.Temurin.25.JDK", or set JAVA_HOME to its directory, without quotes. >&2
+exit /b 1
+
+:found
+set "jars=%here%..\lib"
+if not exist "%here%mvnw.cmd" goto run
+set "jars=%here%cli\target\cmd\lib"
+pushd "%here%"
+call :build
+set "status=%errorlevel%"
+popd
+if not "%status%"=="0" exit /b 1
+
+rem The script 'logkv' gives the reasons for these options.
+:run
+"%java%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xlog:disable ^
+ -Dorg.jline.terminal.provider=ffm -Djdk.tls.rejectClientInitiatedRenegotiation=true ^
+ -Dhttp.maxConnections=16 -Djdk.http.auth.tunneling.disabledSchemes= ^
+ -Dio.netty.noUnsafe=true -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false ^
+ -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled ^
+ -Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false ^
+ -Dorg.apache.ratis.thirdparty.io.netty.transport.noNative=true ^
+ -Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true ^
+ %LOGKV_JAVA_OPTIONS% -cp "%jars%\*" dev.logkv.cli.Main %*
+exit /b %errorlevel%
+
+rem The option prints a line such as "openjdk 25.0.1+8", and starts no JVM.
+:check_java
+set "major=0"
+for /f "tokens=2 delims=.+- " %%v in ('call "%java%" --full-version 2^>nul') do set "major=%%v"
+if %major% geq 25 exit /b 0
+exit /b 1
+
+rem The stamp is named after the commit and the changes to it. Without Git, its name is constant.
+:build
+set "stamp=%jars%\built"
+for /f %%h in ('git rev-parse --short HEAD 2^>nul') do set "stamp=%stamp%-%%h"
+for /f %%h in ('git diff HEAD -- *pom.xml */src/main/* 2^>nul ^| git hash-object --stdin 2^>nul') do set "stamp=%stamp%-%%h"
+if exist "%stamp%" exit /b 0
+echo logkv: building; Maven and missing libraries are downloaded >&2
+set "modules=engine lz4 s3 encryption integrations\micrometer server cluster lua cli"
+for %%m in (%modules%) do if exist "%%m\target\cmd" rmdir /s /q "%%m\target\cmd"
+call "%here%mvnw.cmd" -B -q -Dlogkv.output=target/cmd -Dmaven.test.skip=true -Dtestkit.skip=true -pl cli -am package <nul >&2
+if errorlevel 1 goto failed
+for %%m in (%modules%) do copy /b /y "%%m\target\cmd\*.jar" "%jars%" >nul
+if errorlevel 1 goto failed
+type nul >"%stamp%"
+exit /b 0
+
+:failed
+echo logkv: the build failed, see above >&2
+exit /b 1
