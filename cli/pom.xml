@@ -20,6 +20,8 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
+        <!-- In Git Bash, picocli would color the help although it is captured. -->
+        <test.jvm.args>-Dpicocli.ansi=false</test.jvm.args>
     </properties>
 
     <dependencies>

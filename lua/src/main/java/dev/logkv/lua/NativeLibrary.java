@@ -27,23 +27,22 @@ final class NativeLibrary {
         return symbols;
     }
 
-    /** Returns the name of the library for a platform. */
+    /** Returns the name of the library, if this platform has one. */
     static String fileName(String system, String architecture) {
-        String suffix = system.equals("Linux") ? ".so" : system.startsWith("Mac") ? ".dylib" : null;
         String processor =
                 switch (architecture) {
                     case "amd64", "x86_64" -> "64";
                     case "aarch64" -> "arm64";
                     default -> null;
                 };
-        if (suffix == null || processor == null) {
+        if (!(system.equals("Linux") || system.startsWith("Mac")) || processor == null) {
             throw new IllegalStateException(
                     "scripts need Linux or macOS on x86-64 or AArch64; there is no Lua library for "
                             + system
                             + " on "
                             + architecture);
         }
-        return "liblua51" + processor + suffix;
+        return System.mapLibraryName("lua51" + processor);
     }
 
     /** Loads a copy of a resource. The copy is deleted at once; its mapping stays valid. */

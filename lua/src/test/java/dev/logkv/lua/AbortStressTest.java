@@ -1,9 +1,11 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.server.spi.ScriptException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * <p>With {@code GLIBC_TUNABLES=glibc.malloc.tcache_count=0:glibc.malloc.perturb=165}, more uses of
  * freed memory become crashes.
  */
+@Needs(LUA)
 class AbortStressTest {
     private static final long SEED = Effort.seed(1);
 

@@ -1,9 +1,11 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.ColdStore;
+import dev.logkv.build.Needs;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.RespClient;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests scripts on a store whose reads always miss the cache. */
 @Timeout(120)
+@Needs(LUA)
 class CacheMissTest {
     private final LogKV store = LogKV.inMemory();
     private final LogKVServer server =

@@ -1,10 +1,12 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Range;
+import dev.logkv.build.Needs;
 import dev.logkv.server.conformance.Resources;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.TestServer;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests functions on a standalone server. */
 @Tag("slow")
 @Timeout(120)
+@Needs(LUA)
 class FunctionsTest {
     @RegisterExtension
     final TestServer server =

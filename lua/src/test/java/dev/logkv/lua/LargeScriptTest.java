@@ -1,8 +1,10 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.Needs;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scripts that write more than a commit takes, and those on a full store. */
 @Tag("slow")
+@Needs(LUA)
 class LargeScriptTest {
     private static final String FILL =
             "for i = 1, ARGV[1] do redis.call('set', ARGV[2] .. i, i) end";

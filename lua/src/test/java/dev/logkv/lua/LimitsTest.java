@@ -1,8 +1,10 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Needs;
 import dev.logkv.server.spi.ScriptException;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@Needs(LUA)
 class LimitsTest {
     /** Ways to run a function {@code f} that would catch an ordinary error. */
     private static final List<String> CATCHERS =

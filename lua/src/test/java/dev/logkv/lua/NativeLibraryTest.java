@@ -1,8 +1,10 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,15 +14,15 @@ class NativeLibraryTest {
     @TempDir private Path directory;
 
     @Test
+    @Needs(LUA)
     void fileName_forEverySupportedPlatform_isOnTheClassPath() {
-        for (String system : List.of("Linux", "Mac OS X")) {
-            for (String architecture : List.of("amd64", "x86_64", "aarch64")) {
-                assertThat(
-                                getClass()
-                                        .getResource(
-                                                "/" + NativeLibrary.fileName(system, architecture)))
-                        .isNotNull();
-            }
+        for (String architecture : List.of("amd64", "x86_64", "aarch64")) {
+            String name = NativeLibrary.fileName("Mac OS X", architecture);
+            String stem = "/" + name.substring(0, name.indexOf('.'));
+
+            assertThat(NativeLibrary.fileName("Linux", architecture)).isEqualTo(name);
+            assertThat(getClass().getResource(stem + ".so")).isNotNull();
+            assertThat(getClass().getResource(stem + ".dylib")).isNotNull();
         }
     }
 
@@ -33,6 +35,7 @@ class NativeLibraryTest {
     }
 
     @Test
+    @Needs(LUA)
     void load_leavesNoFile() {
         String name =
                 NativeLibrary.fileName(

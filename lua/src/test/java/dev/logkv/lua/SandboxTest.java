@@ -1,14 +1,17 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Needs;
 import dev.logkv.server.spi.ScriptException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Needs(LUA)
 class SandboxTest {
     /** Lists all that is reachable from the globals and from strings, and marks writable tables. */
     private static final String WALK =

@@ -1,7 +1,9 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.testing.RespClient;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Scripts on a server, against replies that were recorded from {@code redis-server}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Needs(LUA)
 class ServerScriptsTest {
     @AutoClose private LogKVServer server;
 

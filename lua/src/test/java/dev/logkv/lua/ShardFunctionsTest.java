@@ -1,10 +1,12 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static dev.logkv.server.testing.FakeCluster.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Range;
+import dev.logkv.build.Needs;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests functions on a node with three shards. */
 @Timeout(120)
+@Needs(LUA)
 class ShardFunctionsTest {
     @RegisterExtension final TestNode node = new TestNode(1);
 

@@ -1,7 +1,9 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scripts on shard threads. The keys b, c and a are in shards 0, 1 and 2. */
 @Timeout(60)
+@Needs(LUA)
 class ShardScriptsTest {
     private static final String INCR = "redis.call('time');return(redis.call('incr',KEYS[1]))";
 

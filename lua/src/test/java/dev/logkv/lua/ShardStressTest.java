@@ -1,9 +1,11 @@
 package dev.logkv.lua;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has a counter per shard, so any lost, repeated or reordered command gives a wrong reply. The seed
  * determines the requests, but not the timing.
  */
+@Needs(LUA)
 class ShardStressTest {
     private static final long SEED = Effort.seed(1);
     private static final int PIPELINES_MIN = 6;

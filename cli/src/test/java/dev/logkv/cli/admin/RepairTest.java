@@ -1,10 +1,13 @@
 package dev.logkv.cli.admin;
 
+import static dev.logkv.build.Needs.Capability.POSIX_NAMES;
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
+import dev.logkv.build.Needs;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
@@ -87,7 +90,7 @@ class RepairTest {
         Cli.Result result = Cli.run("repair", store, "--in-place");
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(3);
-        assertThat(result.out()).contains("the original files are in " + original.toAbsolutePath());
+        assertThat(result.out()).contains("the original files are in " + original.toRealPath());
         assertThat(Cli.run("scan", store).out()).isEqualTo("eth\t180.04\n");
         assertThat(Cli.run("verify", original).exitCode()).isEqualTo(3);
         assertThat(temp.resolve("store.repairing")).doesNotExist();
@@ -135,6 +138,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void inPlace_throughALink_putsTheNewStoreWhereTheDamagedOneWas() throws IOException {
         damageTable();
         Path link = Files.createSymbolicLink(temp.resolve("link"), store);
@@ -147,6 +151,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void inPlace_interrupted_isNoticedByWhateverNameTheStoreIsCalled() throws IOException {
         Files.move(store, temp.resolve("store.damaged"));
         Files.createDirectory(temp.resolve("store.repairing"));
@@ -175,6 +180,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void inPlace_throughALinkAndInterrupted_isResumed() throws IOException {
         damageTable();
         Path link = Files.createSymbolicLink(temp.resolve("link"), Path.of("store"));
@@ -189,6 +195,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs({SYMBOLIC_LINKS, POSIX_NAMES})
     void inPlace_byAWayBackBehindALink_isOfTheStoreThatIsOpenedThere() throws IOException {
         Path far = Files.createDirectories(temp.resolve("far/away"));
         Path link = Files.createSymbolicLink(temp.resolve("link"), far);
@@ -205,6 +212,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void open_throughALinkThatLeadsToNothing_isRefused() throws IOException {
         Path link = Files.createSymbolicLink(temp.resolve("link"), temp.resolve("not-mounted"));
 
@@ -218,6 +226,7 @@ class RepairTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void targetWithinTheStore_isRefused() throws IOException {
         Path link = Files.createSymbolicLink(temp.resolve("link"), store);
         for (Path within :

@@ -1,7 +1,9 @@
 package dev.logkv.cli.migrate;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +33,7 @@ class FileMigrateTest {
         "redis-8.8, 3, true",
         "valkey-9.1, 0, true"
     })
+    @Needs(LUA)
     void migrate_goldenFile_givesWhatItsCommandsGive(
             String name, int problems, boolean hasFieldDeadlines) throws IOException {
         Server expected = servers.logkv();
@@ -99,6 +102,7 @@ class FileMigrateTest {
     }
 
     @Test
+    @Needs(LUA)
     void verification_ofAChangedTarget_namesEveryKey() throws IOException {
         Server target = servers.logkvWithScripts();
         Runnable change =

@@ -1,7 +1,9 @@
 package dev.logkv.cli.migrate;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
@@ -53,6 +55,7 @@ class MigrateTest {
     }
 
     @Test
+    @Needs(LUA)
     void migrate_fieldDeadlinesAndFunctions_areCopiedAndVerified() throws IOException {
         Server source = servers.logkvWithScripts().run("KV.PUT last k v");
         Server target = servers.logkvWithScripts();

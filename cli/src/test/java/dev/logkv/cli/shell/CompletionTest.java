@@ -1,7 +1,9 @@
 package dev.logkv.cli.shell;
 
+import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the completion script completes commands and options in bash. */
+@Needs(POSIX_PROCESSES)
 class CompletionTest {
 
     @TempDir Path temp;

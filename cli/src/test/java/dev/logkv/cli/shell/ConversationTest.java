@@ -1,9 +1,11 @@
 package dev.logkv.cli.shell;
 
+import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.console.Streams;
 import java.io.ByteArrayInputStream;
@@ -90,6 +92,7 @@ class ConversationTest {
     }
 
     @Test
+    @Needs(POSIX_PROCESSES)
     void results_goIntoFilesAndPrograms() throws IOException {
         Path file = temp.resolve("all of it");
         Path sorted = temp.resolve("sorted");
@@ -129,7 +132,7 @@ class ConversationTest {
         assertThat(out.toString(StandardCharsets.UTF_8)).endsWith("~/value\n");
         assertThat(err.toString(StandardCharsets.UTF_8).lines())
                 .hasSize(3)
-                .allMatch(line -> line.contains(file));
+                .allMatch(line -> line.contains(Path.of(file).toString()));
         assertThat(complete("import ~/")).allMatch(name -> name.startsWith("~/"));
     }
 
@@ -146,6 +149,7 @@ class ConversationTest {
     }
 
     @Test
+    @Needs(POSIX_PROCESSES)
     void programThatLeavesEarly_isNoFailure() throws IOException {
         byte[] value = new byte[100_000];
         for (int i = 0; i < 100; i++) {
@@ -196,7 +200,8 @@ class ConversationTest {
         Files.createDirectories(temp.resolve("files/sub"));
         Files.writeString(temp.resolve("files/a.csv"), "");
         Files.writeString(temp.resolve("files/.hidden"), "");
-        String begun = temp + "/files/";
+        String typed = temp.toString().replace('\\', '/'); // a backslash would escape
+        String begun = typed + "/files/";
         String[] files = {begun + "a.csv", begun + "sub/"};
 
         for (String command :
@@ -210,7 +215,7 @@ class ConversationTest {
             assertThat(complete(command + begun)).as(command).containsExactlyInAnyOrder(files);
         }
         assertThat(complete("write " + begun + ".h")).contains(begun + ".hidden");
-        assertThat(complete("write " + temp + "/none/")).isEmpty();
+        assertThat(complete("write " + typed + "/none/")).isEmpty();
         assertThat(complete("put " + begun)).isEmpty();
         assertThat(complete("drop ")).containsExactlyInAnyOrder("trades", "prices");
     }

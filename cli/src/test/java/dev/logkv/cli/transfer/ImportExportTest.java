@@ -1,7 +1,11 @@
 package dev.logkv.cli.transfer;
 
+import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
+import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.record.ElixirLog;
 import java.io.IOException;
@@ -87,6 +91,7 @@ class ImportExportTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void export_toALink_writesWhatItLeadsTo() throws IOException {
         importTrades();
         Path file = Files.writeString(temp.resolve("kept.csv"), "old");
@@ -103,6 +108,7 @@ class ImportExportTest {
     }
 
     @Test
+    @Needs(POSIX_PROCESSES)
     void export_toAPipe_leavesThePipe() throws Exception {
         importTrades();
         Path pipe = temp.resolve("pipe.csv");
@@ -193,6 +199,7 @@ class ImportExportTest {
     }
 
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void export_replacingAFile_keepsItsPermissions() throws IOException {
         importTrades();
         Path file = Files.writeString(temp.resolve("out.csv"), "old");

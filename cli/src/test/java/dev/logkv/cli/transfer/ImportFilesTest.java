@@ -1,8 +1,10 @@
 package dev.logkv.cli.transfer;
 
+import static dev.logkv.build.Needs.Capability.POSIX_NAMES;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -405,6 +407,7 @@ class ImportFilesTest {
     }
 
     @Test
+    @Needs(POSIX_NAMES)
     void severalFiles_andPatterns_areReadEachWithItsHeader() throws IOException {
         Files.writeString(temp.resolve("a-1.csv"), "id,name\n1,Ada\n");
         Files.writeString(temp.resolve("a-2.csv"), "name;id\nBo;2\n");

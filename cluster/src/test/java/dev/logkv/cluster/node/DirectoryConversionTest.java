@@ -175,10 +175,10 @@ class DirectoryConversionTest {
         }
     }
 
-    private static void assertIsNoStore(Path node) {
+    private static void assertIsNoStore(Path node) throws IOException {
         assertThatThrownBy(() -> LogKV.open(node))
                 .hasMessageContaining("belongs to a cluster node")
-                .hasMessageContaining(node.resolve("shards").toString());
+                .hasMessageContaining(node.toRealPath().resolve("shards").toString());
         assertThatThrownBy(() -> LogKV.openReadOnly(node))
                 .hasMessageContaining("belongs to a cluster node");
     }

@@ -1,10 +1,12 @@
 package dev.logkv.cluster.node;
 
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static dev.logkv.cluster.node.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Options;
+import dev.logkv.build.Needs;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.ShardId;
@@ -181,6 +183,7 @@ class SingleNodeTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void append_logCannotBeWritten_stopsTheNode() throws IOException {
         try (var cluster = new TestCluster(root, 1)) {
             TestNode node = cluster.leader(0);

@@ -1,11 +1,15 @@
 package dev.logkv.engine.fs;
 
+import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.LogKVException;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.fs.LockingProcess.Then;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +28,8 @@ class DiskFileSystemTest {
     private final FileSystem disk = new DiskFileSystem();
 
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void openDirectory_missingParents_createsAllForTheOwnerOnly() throws IOException {
-        assumePosix();
         try (Directory directory = disk.openDirectory(temp.resolve("a/b/c"))) {
             directory.create("f").close();
         }
@@ -35,9 +39,9 @@ class DiskFileSystemTest {
     }
 
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void openDirectory_thatExists_keepsItsPermissionsAndItsFilesAreForTheOwnerOnly()
             throws IOException {
-        assumePosix();
         Path shared = temp.resolve("shared");
         Files.createDirectory(shared);
         Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -83,8 +87,8 @@ class DiskFileSystemTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void lock_throughASymbolicLink_isTheSameLock() throws IOException {
-        assumePosix();
         Path store = Files.createDirectory(temp.resolve("store"));
         Path link = Files.createSymbolicLink(temp.resolve("link"), store);
         try (Directory one = disk.openDirectory(store);
@@ -124,6 +128,7 @@ class DiskFileSystemTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void lock_ofAMovedDirectory_goesWithIt() throws IOException {
         Path path = temp.resolve("store");
         try (Directory moved = disk.openDirectory(path)) {
@@ -138,6 +143,7 @@ class DiskFileSystemTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void directory_movedWhileItIsOpen_leavesAloneWhatTookItsName() throws IOException {
         Path path = temp.resolve("store");
         try (Directory moved = disk.openDirectory(path)) {
@@ -158,8 +164,8 @@ class DiskFileSystemTest {
     }
 
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void keeperOfLink_isTheParentUnlessThatCannotBeOpened() throws IOException {
-        assumePosix();
         Path parent = Files.createDirectory(temp.resolve("parent"));
         Path made = Files.createDirectory(parent.resolve("made"));
         assertThat(DiskFileSystem.keeperOfLink(made, ignored -> true)).isEqualTo(parent);
@@ -170,8 +176,8 @@ class DiskFileSystemTest {
 
     /** An administrator who inspects a service's store must not lock the service out. */
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void root_inAnotherUsersDirectory_createsFilesForThatUser() throws IOException {
-        assumePosix();
         Path service = Files.createDirectory(temp.resolve("service"));
         assumeTrue(inodeOf(service).user() == 0, "runs as root");
         Files.setAttribute(service, "unix:gid", 65_533);
@@ -205,8 +211,8 @@ class DiskFileSystemTest {
      * files.
      */
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void own_aFileWithOtherNames_isLeftAlone() throws IOException {
-        assumePosix();
         Path service = Files.createDirectory(temp.resolve("service"));
         assumeTrue(inodeOf(service).user() == 0, "runs as root");
         Path secret = Files.createFile(temp.resolve("secret"));
@@ -228,10 +234,6 @@ class DiskFileSystemTest {
         try (LockingProcess process = LockingProcess.start(directory, Then.RELEASE)) {
             return process.answer();
         }
-    }
-
-    private void assumePosix() {
-        assumeTrue(temp.getFileSystem().supportedFileAttributeViews().contains("posix"));
     }
 
     private static String permissions(Path path) throws IOException {

@@ -32,7 +32,10 @@ class FileFailureTest {
                 .isInstanceOf(NoSuchFileException.class)
                 .hasMessage("/LOCK: no such file or directory");
         assertThat(explained(new NoSuchFileException("/missing/LOCK")))
-                .hasMessage("/missing/LOCK: there is no directory /missing; create it first");
+                .hasMessage(
+                        "/missing/LOCK: there is no directory "
+                                + Path.of("/missing")
+                                + "; create it first");
         assertThat(explained(new FileAlreadyExistsException("/data/LOCK")))
                 .isInstanceOf(FileAlreadyExistsException.class)
                 .hasMessage("/data/LOCK: this already exists");
@@ -53,9 +56,10 @@ class FileFailureTest {
         for (IOException failure :
                 List.of(
                         new IOException("No space left on device"),
-                        new FileSystemException("/data/LOCK", null, "No space left on device"))) {
+                        new FileSystemException(
+                                PATH.toString(), null, "No space left on device"))) {
             assertThat(explained(failure))
-                    .hasMessage("/data/LOCK: No space left on device; free some disk space")
+                    .hasMessage(PATH + ": No space left on device; free some disk space")
                     .matches(FullDevice::isReasonOf)
                     .hasCause(failure);
         }
@@ -67,7 +71,7 @@ class FileFailureTest {
                 .isInstanceOf(FileFailure.Unmappable.class)
                 .hasMessageContainingAll("/data/1.log", "No such device", "mmap", "local disk");
         assertThat(FileFailure.ofLock(PATH, new IOException("No locks available")))
-                .hasMessageContainingAll("/data/LOCK", "cannot lock files", "local disk");
+                .hasMessageContainingAll(PATH.toString(), "cannot lock files", "local disk");
     }
 
     @Test

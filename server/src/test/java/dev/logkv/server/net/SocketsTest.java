@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,6 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Unix socket and TCP keepalive. */
 @DisabledOnOs(OS.WINDOWS)
+@DisabledIfSystemProperty(
+        named = "logkv.standIn",
+        matches = ".+",
+        disabledReason = "the JDK opens Unix sockets only on its own file system")
 class SocketsTest {
     @RegisterExtension final TestServer server = new TestServer();
     @TempDir Path temp;

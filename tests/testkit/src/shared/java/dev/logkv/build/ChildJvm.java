@@ -24,7 +24,11 @@ public final class ChildJvm implements AutoCloseable {
 
     /** A JVM that imitates another operating system passes these on to its children. */
     private static final List<String> STAND_IN_PROPERTIES =
-            List.of("logkv.standIn", "os.name", "java.nio.file.spi.DefaultFileSystemProvider");
+            List.of(
+                    "logkv.standIn",
+                    "os.name",
+                    "line.separator",
+                    "java.nio.file.spi.DefaultFileSystemProvider");
 
     private final Process process;
     private final BufferedReader output;

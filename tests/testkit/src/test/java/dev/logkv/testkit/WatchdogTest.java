@@ -1,8 +1,10 @@
 package dev.logkv.testkit;
 
+import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import dev.logkv.build.Watchdog;
 import java.io.IOException;
 import java.util.List;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class WatchdogTest {
 
     @Test
+    @Needs(POSIX_PROCESSES)
     void timeout_threadIgnoresInterrupts_dumpsThreadsAndHalts() throws IOException {
         try (ChildJvm child =
                 ChildJvm.start(

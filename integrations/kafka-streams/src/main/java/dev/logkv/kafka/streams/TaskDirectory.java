@@ -1,7 +1,6 @@
 package dev.logkv.kafka.streams;
 
 import dev.logkv.LogKV;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -107,7 +106,7 @@ record TaskDirectory(Path path) {
 
     /** Makes the last {@link #assign} durable. */
     void sync() {
-        if (File.separatorChar == '\\') {
+        if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return; // Windows cannot open a directory
         }
         try (FileChannel directory = FileChannel.open(path.resolve(FILES))) {

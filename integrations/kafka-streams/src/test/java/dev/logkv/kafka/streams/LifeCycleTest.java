@@ -1,5 +1,6 @@
 package dev.logkv.kafka.streams;
 
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
 import static dev.logkv.kafka.streams.TaskFixture.CHANGELOG;
 import static dev.logkv.kafka.streams.TaskFixture.crash;
 import static dev.logkv.kafka.streams.TaskFixture.entries;
@@ -8,6 +9,7 @@ import static dev.logkv.kafka.streams.TaskFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +116,7 @@ class LifeCycleTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void directoryDeletedAfterTheLook_isNotUsedAgain() throws IOException {
         leaveLongLog();
 
@@ -296,6 +299,7 @@ class LifeCycleTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void directoryDeletedUnderAnOpenStore_isNotUsedAgain() throws IOException {
         KeyValueStore<Bytes, byte[]> store = new TaskFixture(instance, "0_0").open(store("counts"));
         store.put(key("a"), value("1"));

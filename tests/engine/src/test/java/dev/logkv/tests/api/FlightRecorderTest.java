@@ -25,7 +25,7 @@ class FlightRecorderTest {
 
     @Test
     void recording_withoutThresholds_hasWhatTheStoreHasDone() throws IOException {
-        Path store = temp.resolve("store");
+        Path store = temp.toRealPath().resolve("store");
         List<RecordedEvent> events;
         try (Recording recording = new Recording()) {
             for (String name : List.of("Flush", "Merge", "Sync", "Stall", "Read")) {

@@ -1,11 +1,13 @@
 package dev.logkv.tests.crash;
 
+import static dev.logkv.build.Needs.Capability.PROC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.DiskLocation;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("core")
 @Tag("jvm")
+@Needs(PROC)
 class CallKillTest {
 
     private static final long SEED = 1;

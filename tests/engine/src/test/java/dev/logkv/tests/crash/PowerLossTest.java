@@ -1,10 +1,12 @@
 package dev.logkv.tests.crash;
 
+import static dev.logkv.build.Needs.Capability.PROC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
 import dev.logkv.testkit.DiskLocation;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 @Tag("core")
+@Needs(PROC)
 class PowerLossTest {
 
     private static final long SEED = 1;

@@ -1,10 +1,12 @@
 package dev.logkv.tests.fault;
 
+import static dev.logkv.build.Needs.Capability.PROC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 @Tag("jvm")
+@Needs(PROC)
 class FailingPagesTest {
 
     /** JVM options that compile the read path early and synchronously. */

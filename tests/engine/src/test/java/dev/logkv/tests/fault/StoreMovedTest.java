@@ -1,11 +1,13 @@
 package dev.logkv.tests.fault;
 
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests moving the directory of an open store. The store must become read-only, lose no data, and
  * leave a new store at the old path untouched.
  */
+@Needs(REPLACING_OPEN_FILES)
 class StoreMovedTest {
 
     @TempDir private Path temp;

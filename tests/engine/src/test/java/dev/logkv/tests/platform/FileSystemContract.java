@@ -1,10 +1,12 @@
 package dev.logkv.tests.platform;
 
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.LogKVException;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.NamedLock;
@@ -323,6 +325,7 @@ abstract class FileSystemContract {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void rename_ontoAnother_replacesItAndKeepsBothOpen() throws IOException {
         createWith("old", "old");
         createWith("new", "new");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
-import dev.logkv.tests.platform.standin.StandIn;
+import dev.logkv.build.standin.StandIn;
 import dev.logkv.tests.support.Seeds;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,39 +42,6 @@ class OtherSystemsTest {
     private static final String QUICK =
             "(OpenStoreOperationsTest|DiskFileSystemContractTest|ChangeFeedTest#bulkLoad"
                     + "|StoreLockTest#sync).*";
-
-    /** Returns the tests to skip, because they need Linux or a feature that the system lacks. */
-    private static List<String> inapplicable(StandIn system) {
-        // They mount file systems, change users, read /proc, or instrument the JVM.
-        List<String> tests =
-                new ArrayList<>(
-                        List.of(
-                                "FailingPagesTest",
-                                "PowerLossTest",
-                                "StoreOddPlacesTest",
-                                "StoreOwnerTest",
-                                "CallKillTest",
-                                "StoreLincheckTest"));
-        if (system == StandIn.WINDOWS) {
-            // They replace, delete or move open files.
-            tests.addAll(
-                    List.of(
-                            "DiskFileSystemContractTest#rename_ontoAnother",
-                            "ReadOnlyStoreTest#checkpoint_ofAnotherStore",
-                            "ReadOnlyStoreTest#refresh_ofACopy",
-                            "ReplacedFilesTest",
-                            "StoreCloseTest#close_valueIsWrittenInPlace",
-                            "StoreListenerTest#close_inAShutdownHook",
-                            "StoreMovedTest"));
-            // They need link counts.
-            tests.addAll(
-                    List.of(
-                            "LinkedBusyStoreTest",
-                            "LinkedStoreTest",
-                            "ReadOnlyStoreTest#checkpoint_besideAWriter"));
-        }
-        return tests;
-    }
 
     @ParameterizedTest
     @EnumSource
@@ -159,8 +126,7 @@ class OtherSystemsTest {
 
         private static boolean isSelected(MethodSource method, Pattern selection) {
             String name = method.getJavaClass().getSimpleName() + "#" + method.getMethodName();
-            return selection.matcher(name).matches()
-                    && inapplicable(StandIn.current()).stream().noneMatch(name::startsWith);
+            return selection.matcher(name).matches();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.tests.platform;
 
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,7 @@ class StoreLockTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void open_twiceInOneProcess_isRefusedAndLeavesTheLockAlone() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
         try (LogKV store = LogKV.open(directory)) {

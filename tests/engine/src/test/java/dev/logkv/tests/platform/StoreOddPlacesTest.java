@@ -1,9 +1,11 @@
 package dev.logkv.tests.platform;
 
+import static dev.logkv.build.Needs.Capability.PROC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * child JVM in a private mount namespace. Requires root on Linux, and is skipped otherwise.
  */
 @Tag("slow")
+@Needs(PROC)
 class StoreOddPlacesTest {
 
     @TempDir Path temp;

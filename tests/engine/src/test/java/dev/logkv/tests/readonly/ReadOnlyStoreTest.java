@@ -1,5 +1,7 @@
 package dev.logkv.tests.readonly;
 
+import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +14,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.tests.support.TreeStore;
 import java.io.File;
 import java.io.IOException;
@@ -133,6 +136,7 @@ class ReadOnlyStoreTest {
     }
 
     @Test
+    @Needs(POSIX_ATTRIBUTES)
     void checkpoint_besideAWriter_isTheStoreOfThatMoment() {
         SplittableRandom random = new SplittableRandom(23);
         Path store = temp.resolve("store");
@@ -159,6 +163,7 @@ class ReadOnlyStoreTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void checkpoint_ofAnotherStoreInItsPlace_isRefused() throws IOException {
         Path store = temp.resolve("store");
         Path copy = temp.resolve("copy");
@@ -182,6 +187,7 @@ class ReadOnlyStoreTest {
      * Simulates a rollback to a checkpoint. Both stores use the same numbers for different tables.
      */
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_ofACopyInThePlaceOfTheStore_isRefused() throws IOException {
         Path store = temp.resolve("store");
         Path copy = temp.resolve("copy");

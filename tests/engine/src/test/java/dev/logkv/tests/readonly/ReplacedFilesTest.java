@@ -1,5 +1,7 @@
 package dev.logkv.tests.readonly;
 
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
+import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static dev.logkv.tests.support.BusyWriter.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +14,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Snapshot;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.tests.support.FlatDirectories;
 import java.io.IOException;
@@ -85,6 +88,7 @@ class ReplacedFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_logOfDivergedCopy_showsTheCopy(boolean inPlace) throws IOException {
         Path copy = fork();
         put(store(), 2, false);
@@ -101,6 +105,7 @@ class ReplacedFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_tableOfDivergedCopy_throws(boolean inPlace) throws IOException {
         Path copy = fork();
         put(store(), 2, true);
@@ -113,6 +118,7 @@ class ReplacedFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_olderCopy_throws(boolean inPlace) throws IOException {
         Path copy = fork();
         put(store(), 2, false);
@@ -123,6 +129,7 @@ class ReplacedFilesTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_restoreIntoEmptiedDirectory_throwsAndKeepsItsState() throws IOException {
         put(store(), 1, false);
         Backup backup = Backup.in(temp.resolve("backups"));
@@ -138,6 +145,7 @@ class ReplacedFilesTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void refresh_directoryReplaced_throws() throws IOException {
         Path copy = fork();
         try (LogKV reader = LogKV.openReadOnly(store())) {
@@ -148,6 +156,7 @@ class ReplacedFilesTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void refreshAndFeed_symbolicLinkChanged_throw() throws IOException {
         Path copy = fork();
         Path link = Files.createSymbolicLink(temp.resolve("current"), store());
@@ -163,6 +172,7 @@ class ReplacedFilesTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void follow_symbolicLinkChanged_backsUpTheNewTarget() throws IOException {
         put(store(), 1, false);
         Path link = Files.createSymbolicLink(temp.resolve("current"), store());

@@ -39,6 +39,10 @@ import org.junit.jupiter.params.provider.MethodSource;
         named = "user.language.format",
         matches = "ar",
         disabledReason = "Kafka Streams rejects its own node names with Arabic digits")
+@DisabledIfSystemProperty(
+        named = "logkv.standIn",
+        matches = ".+",
+        disabledReason = "RocksDB would load the native library of the imitated system")
 class DifferentialTest {
 
     /** The number of input records in a run, more than 40. */

@@ -1,6 +1,6 @@
-package dev.logkv.tests.platform.standin;
+package dev.logkv.build.standin;
 
-import static dev.logkv.tests.platform.standin.StandInPath.unwrap;
+import static dev.logkv.build.standin.StandInPath.unwrap;
 
 import java.io.IOException;
 import java.net.URI;
@@ -36,12 +36,14 @@ import java.util.stream.StreamSupport;
  *
  * <ul>
  *   <li>There are no file keys and no POSIX attributes.
+ *   <li>Symbolic links cannot be created, as without the privilege.
+ *   <li>A name cannot contain a control character, or one of {@code <>:"|?*}.
  *   <li>A directory cannot be opened, and so not synced.
  *   <li>A mapped file cannot be deleted, and an open or mapped one cannot be replaced.
  *   <li>A directory that contains such a file cannot be renamed.
  * </ul>
  *
- * <p>Only this JVM's channels count. Locks, path syntax and durability remain those of Linux.
+ * <p>Only this JVM's channels count. Locks, separators and durability remain those of Linux.
  */
 public final class StandInProvider extends FileSystemProvider {
 
@@ -236,6 +238,7 @@ public final class StandInProvider extends FileSystemProvider {
     @Override
     public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
             throws IOException {
+        refuseIf(true, link);
         real.createSymbolicLink(unwrap(link), unwrap(target), attributes);
     }
 

@@ -1,4 +1,4 @@
-package dev.logkv.tests.platform.standin;
+package dev.logkv.build.standin;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;

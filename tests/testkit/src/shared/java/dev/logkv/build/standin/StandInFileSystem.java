@@ -1,8 +1,9 @@
-package dev.logkv.tests.platform.standin;
+package dev.logkv.build.standin;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.WatchService;
@@ -35,12 +36,19 @@ final class StandInFileSystem extends FileSystem {
     @Override
     public Path getPath(String first, String... more) {
         Path path = real.getPath(first, more);
+        if (provider.isWindows && path.toString().chars().anyMatch(StandInFileSystem::isReserved)) {
+            throw new InvalidPathException(path.toString(), "Illegal char");
+        }
         for (String hidden : LINUX_ONLY) {
             if (path.startsWith(hidden)) {
                 return wrap(real.getPath("/absent", path.toString()));
             }
         }
         return wrap(path);
+    }
+
+    private static boolean isReserved(int character) {
+        return character < ' ' || "<>:\"|?*".indexOf(character) >= 0;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.logkv.tests.platform.standin;
+package dev.logkv.build.standin;
 
 import java.io.IOException;
 import java.util.List;
@@ -8,18 +8,21 @@ import java.util.List;
  * the rules.
  */
 public enum StandIn {
-    WINDOWS("Windows 11", "There is not enough space on the disk"),
-    MACOS("Mac OS X", "No space left on device");
+    WINDOWS("Windows 11", "\r\n", "There is not enough space on the disk"),
+    /** With the full name, Netty would make native calls that crash on Linux. */
+    MACOS("Mac", "\n", "No space left on device");
 
     private static final String PROPERTY = "logkv.standIn";
 
     private static volatile boolean isDiskFull;
 
     private final String osName;
+    private final String lineSeparator;
     private final String diskFullMessage;
 
-    StandIn(String osName, String diskFullMessage) {
+    StandIn(String osName, String lineSeparator, String diskFullMessage) {
         this.osName = osName;
+        this.lineSeparator = lineSeparator;
         this.diskFullMessage = diskFullMessage;
     }
 
@@ -29,11 +32,14 @@ public enum StandIn {
         return name == null ? null : valueOf(name);
     }
 
-    /** Returns the options of a JVM that imitates this system. */
+    /** Returns the options of a JVM that imitates this system, as in .ci/stand-in.sh. */
     public List<String> jvmOptions() {
         return List.of(
                 "-D" + PROPERTY + "=" + name(),
                 "-Dos.name=" + osName,
+                "-Dline.separator=" + lineSeparator,
+                "-XX:+StartAttachListener",
+                "-Djdk.attach.allowAttachSelf=true",
                 "-Djava.nio.file.spi.DefaultFileSystemProvider=" + StandInProvider.class.getName());
     }
 
