@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 case ${1:-} in
 WINDOWS) name='Windows 11' line_end='\r\n' ;;
-MACOS) name=Mac line_end='\n' ;;
+MACOS) name='Mac OS X' line_end='\n' ;;
 *) echo "usage: $0 WINDOWS|MACOS [OPTION]..." >&2 && exit 2 ;;
 esac
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv.XXXXXX")
@@ -18,6 +18,8 @@ cat >"$work/options" <<TEXT
 # Without these, attaching an agent needs java.exe or /proc.
 -XX:+StartAttachListener
 -Djdk.attach.allowAttachSelf=true
+# Keeps Netty from native calls for that system, which crash on Linux.
+-Dorg.graalvm.nativeimage.imagecode=
 -Dlogkv.standIn=$1
 "-Dos.name=$name"
 "-Dline.separator=$line_end"

@@ -28,6 +28,7 @@ public final class ChildJvm implements AutoCloseable {
                     "logkv.standIn",
                     "os.name",
                     "line.separator",
+                    "org.graalvm.nativeimage.imagecode",
                     "java.nio.file.spi.DefaultFileSystemProvider");
 
     private final Process process;

@@ -9,8 +9,7 @@ import java.util.List;
  */
 public enum StandIn {
     WINDOWS("Windows 11", "\r\n", "There is not enough space on the disk"),
-    /** With the full name, Netty would make native calls that crash on Linux. */
-    MACOS("Mac", "\n", "No space left on device");
+    MACOS("Mac OS X", "\n", "No space left on device");
 
     private static final String PROPERTY = "logkv.standIn";
 
@@ -39,6 +38,7 @@ public enum StandIn {
                 "-Dos.name=" + osName,
                 "-Dline.separator=" + lineSeparator,
                 "-XX:+StartAttachListener",
+                "-Dorg.graalvm.nativeimage.imagecode=",
                 "-Djdk.attach.allowAttachSelf=true",
                 "-Djava.nio.file.spi.DefaultFileSystemProvider=" + StandInProvider.class.getName());
     }
