@@ -1,6 +1,8 @@
 package dev.logkv.cli.transfer;
 
+import static dev.logkv.build.Needs.Capability.POSIX_NAMES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cli.Cli;
 import java.io.IOException;
@@ -78,6 +80,7 @@ class ExportTest {
     @ParameterizedTest
     @ValueSource(strings = {"-", "/dev/stdout"})
     void standardOutput_hasNames(String name) {
+        assumeTrue(name.equals("-") || POSIX_NAMES.isPresent());
         Path store = temp.resolve("store");
         Cli.run("put", store, "k", "v");
 
