@@ -235,8 +235,8 @@ class ConfigurationTest {
 
     @Test
     void variable_withQuotes_keepsThemWithAWarning() throws IOException {
-        assertThat(apply("", "PASSWORD='hunter2' DIR=\"a\" ZONE=a'b'").password())
-                .isEqualTo("'hunter2'");
+        assertThat(apply("", "PASSWORD=\"hunter2\" DIR='a' ZONE=a'b'").password())
+                .isEqualTo("\"hunter2\"");
 
         assertThat(warnings.toString(UTF_8))
                 .contains("quotes in LOGKV_PASSWORD", "quotes in LOGKV_DIR")
