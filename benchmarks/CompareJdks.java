@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -48,7 +49,8 @@ public final class CompareJdks {
         for (int i = 0; i < WORKLOADS.size(); i++) {
             double[] sorted = Arrays.stream(ratios[i]).sorted().toArray();
             System.out.printf(
-                    "%-4s first / second: median %.2f, from %.2f to %.2f%n",
+                    Locale.ROOT,
+                    "%-4s first / second: median %.2f, from %.2f to %.2f\n",
                     WORKLOADS.get(i), sorted[PAIRS / 2], sorted[0], sorted[PAIRS - 1]);
         }
     }

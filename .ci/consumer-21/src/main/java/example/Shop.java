@@ -12,6 +12,7 @@ import dev.logkv.kafka.streams.LogKVDslStoreSuppliers;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -51,7 +52,8 @@ public final class Shop {
         try (LogKV db = LogKV.open(restored, options)) {
             TypedBucket<Long, Order> orders = orders(db);
             System.out.printf(
-                    "Java %s: %s by index, %s by Kafka Streams%n",
+                    Locale.ROOT,
+                    "Java %s: %s by index, %s by Kafka Streams\n",
                     Runtime.version().feature(),
                     orders.query(BY_CITY).equalTo("Oslo").count(),
                     streamedCount(orders, "Oslo", directory));

@@ -21,8 +21,7 @@ public class Application {
     public static void main(String[] args) throws Exception {
         try (var _ = SpringApplication.run(Application.class)) {
             Set<Thread> before = Thread.getAllStackTraces().keySet();
-            Thread.UncaughtExceptionHandler handler = (_, failure) -> failure.printStackTrace();
-            Thread.setDefaultUncaughtExceptionHandler(handler);
+            Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
             use(Path.of(args[0], "server"), ServerOptions.builder().port(0));
             awaitThreads(before);
             use(

@@ -21,6 +21,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
 import software.amazon.awssdk.awscore.endpoint.AwsClientEndpointProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -188,7 +189,7 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
         if (id.isPresent()) {
             return System.getProperty(AWS_ACCESS_KEY_ID.property()) == null
                     ? StaticCredentialsProvider.create(keys(id.get()))
-                    : DefaultCredentialsProvider.builder().build(); // properties can change
+                    : SystemPropertyCredentialsProvider.create(); // properties can change
         }
         if (setting(AWS_WEB_IDENTITY_TOKEN_FILE).isPresent()) {
             return StsWebIdentityTokenFileCredentialsProvider.builder()
@@ -238,12 +239,12 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
 
     private AwsCredentials keys(String id) {
         String secret =
-                setting(SdkSystemSetting.AWS_SECRET_ACCESS_KEY)
+                variable("AWS_SECRET_ACCESS_KEY")
                         .orElseThrow(
                                 () ->
                                         new IllegalArgumentException(
                                                 "AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
-        return setting(SdkSystemSetting.AWS_SESSION_TOKEN)
+        return variable("AWS_SESSION_TOKEN")
                 .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
                 .orElseGet(() -> AwsBasicCredentials.create(id, secret));
     }

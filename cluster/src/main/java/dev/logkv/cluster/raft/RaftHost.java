@@ -56,9 +56,7 @@ public final class RaftHost implements Closeable {
         this.settings = settings;
         Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
-        if (ofApplication != null) {
-            Thread.setDefaultUncaughtExceptionHandler(ofApplication); // Ratis has replaced it
-        }
+        Thread.setDefaultUncaughtExceptionHandler(ofApplication); // Ratis has replaced it
         SharedThreads.start(RaftHost::startTimers);
         var parameters = new Parameters();
         Appender.setClock(parameters, clock);

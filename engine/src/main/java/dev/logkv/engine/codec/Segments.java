@@ -17,7 +17,9 @@ public final class Segments {
 
     /** Returns a copy of an array in native memory, aligned for a long. */
     public static MemorySegment copyOf(byte[] bytes, Arena arena) {
-        return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
+        synchronized (bytes) { // Java 21 may sleep; see Scheduler.pinHolders
+            return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
+        }
     }
 
     public static byte u8(MemorySegment bytes, long offset) {

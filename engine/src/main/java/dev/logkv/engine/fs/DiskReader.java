@@ -47,15 +47,19 @@ final class DiskReader implements PositionalReader {
 
     /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
     int read(long offset, ByteBuffer target) throws IOException {
+        synchronized (
+                target) { // keeps the write lock's holder on its carrier; see Scheduler.pinHolders
+            return readAndWait(offset, target);
+        }
+    }
+
+    private int readAndWait(long offset, ByteBuffer target) throws IOException {
         Future<Integer> read = channel.read(target, offset);
         boolean isInterrupted = false;
         try {
             while (true) {
                 try {
-                    // Keeps the write lock's holder on its carrier; see Scheduler.pinHolders.
-                    synchronized (target) {
-                        return read.get();
-                    }
+                    return read.get();
                 } catch (InterruptedException ignored) {
                     isInterrupted = true;
                 } catch (ExecutionException e) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
@@ -50,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Locks are taken in the order {@link #building}, {@link #direct}, this object's monitor.
  */
 final class BucketIndexes {
+
+    private static final long POLL_MILLIS = 50;
 
     private final TypedBuckets store;
     private final Host host;
@@ -210,11 +213,16 @@ final class BucketIndexes {
         return ids.next(this, areKeys, durability);
     }
 
-    /** Runs an action while no other thread changes the codecs or the indexes. */
+    /**
+     * Runs an action while no other thread changes the codecs or the indexes. The monitor keeps a
+     * virtual thread on its carrier, for those that open the bucket inside a monitor on Java 21.
+     */
     <R> R exclusively(Supplier<R> action) {
         beginChange();
         try {
-            return action.get();
+            synchronized (direct) {
+                return action.get();
+            }
         } finally {
             building.unlock();
         }
@@ -225,7 +233,17 @@ final class BucketIndexes {
      * outside the monitor: on Java 21 it would keep the carrier that such a writer needs.
      */
     private void beginChange() {
-        building.lock();
+        boolean isInterrupted = false;
+        for (boolean isLocked = false; !isLocked; ) {
+            try { // polls, because the first in the queue may have no carrier
+                isLocked = building.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         try {
             direct.unlockWrite(direct.writeLock());
         } catch (Throwable e) {
@@ -251,10 +269,10 @@ final class BucketIndexes {
 
     /** Runs a write without a transaction and returns its result, or null if it needs one. */
     <R> @Nullable R writeDirectly(Supplier<@Nullable R> write) {
-        if (!allowsDirectWrites()) {
+        long stamp = allowsDirectWrites() ? direct.tryReadLock() : 0;
+        if (stamp == 0) {
             return null;
         }
-        long stamp = direct.readLock();
         try {
             return allowsDirectWrites() ? write.get() : null;
         } finally {
@@ -316,16 +334,15 @@ final class BucketIndexes {
                 }
             }
         } else if (!replaceFunctions(indexes)) {
-            beginChange();
-            try {
-                RecordCodecs<?, ?> codecs = indexes.getFirst().codecs();
-                if (!codecs.isTrial()) {
-                    codecs.check(history); // a migration may have had the lock
-                }
-                registerAndBuild(indexes);
-            } finally {
-                building.unlock();
-            }
+            exclusively(
+                    () -> {
+                        RecordCodecs<?, ?> codecs = indexes.getFirst().codecs();
+                        if (!codecs.isTrial()) {
+                            codecs.check(history); // a migration may have had the lock
+                        }
+                        registerAndBuild(indexes);
+                        return indexes;
+                    });
         }
     }
 

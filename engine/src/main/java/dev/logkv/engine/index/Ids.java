@@ -6,7 +6,6 @@ import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.KeyCodec;
 import dev.logkv.Range;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +18,7 @@ final class Ids {
 
     private static final int AHEAD_MAX = 1023;
 
-    private final ReentrantLock lock = new ReentrantLock();
-
-    // Guarded by the lock: the last id that was returned, and the last that was written.
+    // Guarded by this: the last id that was returned, and the last that was written.
     private long last = UNKNOWN;
     private long reserved;
 
@@ -35,37 +32,31 @@ final class Ids {
      * @param durability null in a transaction, whose commit makes the id durable. Those reserve
      *     several ids at once, because a write in their bodies would wait for the fsyncs of others
      */
-    long next(BucketIndexes bucket, boolean areKeys, @Nullable Durability durability) {
+    synchronized long next(BucketIndexes bucket, boolean areKeys, @Nullable Durability durability) {
         Bucket records = bucket.writable();
         byte[] row = Rows.idKey(records.name());
-        lock.lock();
-        try {
-            boolean isFirst = last == UNKNOWN;
-            if (isFirst) {
-                byte[] stored = bucket.types().get(row);
-                last = stored == null ? 0 : Codec.ofLong().decode(stored);
-            }
-            if (areKeys && (isFirst || records.get(KeyCodec.ofLong().encode(last + 1)) != null)) {
-                try (Cursor greatest = records.scan(Range.all().reversed())) {
-                    if (greatest.next()) {
-                        last = Math.max(last, KeyCodec.ofLong().decode(greatest.key()));
-                    }
+        boolean isFirst = last == UNKNOWN;
+        if (isFirst) {
+            byte[] stored = bucket.types().get(row);
+            last = stored == null ? 0 : Codec.ofLong().decode(stored);
+        }
+        if (areKeys && (isFirst || records.get(KeyCodec.ofLong().encode(last + 1)) != null)) {
+            try (Cursor greatest = records.scan(Range.all().reversed())) {
+                if (greatest.next()) {
+                    last = Math.max(last, KeyCodec.ofLong().decode(greatest.key()));
                 }
             }
-            last = Math.incrementExact(last);
-            if (durability != null || last > reserved) {
-                long next = Math.max(reserved, durability == null ? last + ahead : last);
-                bucket.host()
-                        .write(
-                                batch ->
-                                        batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
-                                durability == null ? Durability.BUFFERED : durability);
-                reserved = next;
-                ahead = durability == null ? Math.min(2 * ahead + 1, AHEAD_MAX) : ahead;
-            }
-            return last;
-        } finally {
-            lock.unlock();
         }
+        last = Math.incrementExact(last);
+        if (durability != null || last > reserved) {
+            long next = Math.max(reserved, durability == null ? last + ahead : last);
+            bucket.host()
+                    .write(
+                            batch -> batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
+                            durability == null ? Durability.BUFFERED : durability);
+            reserved = next;
+            ahead = durability == null ? Math.min(2 * ahead + 1, AHEAD_MAX) : ahead;
+        }
+        return last;
     }
 }

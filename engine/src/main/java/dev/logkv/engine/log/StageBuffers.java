@@ -31,7 +31,9 @@ final class StageBuffers {
             }
         }
         try {
-            return Arena.ofAuto().allocate(BYTES + RecordFormat.HEADER_BYTES);
+            synchronized (Thread.currentThread()) { // Java 21 may sleep; see Scheduler.pinHolders
+                return Arena.ofAuto().allocate(BYTES + RecordFormat.HEADER_BYTES);
+            }
         } catch (OutOfMemoryError e) {
             return null;
         }

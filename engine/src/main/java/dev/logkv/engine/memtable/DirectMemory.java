@@ -32,11 +32,13 @@ public final class DirectMemory {
     }
 
     private static long limit() {
-        long bytes =
-                Long.parseLong(
-                        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                                .getVMOption("MaxDirectMemorySize")
-                                .getValue());
-        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        try {
+            var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            long bytes = Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+            return bytes > 0 ? bytes : heapBytes;
+        } catch (RuntimeException | LinkageError e) {
+            return heapBytes; // another JVM than HotSpot
+        }
     }
 }

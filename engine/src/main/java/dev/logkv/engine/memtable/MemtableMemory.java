@@ -101,8 +101,11 @@ public final class MemtableMemory implements AutoCloseable {
         return entries;
     }
 
-    /** Returns more zeroed memory, freed with the rest. */
-    MemorySegment allocate(long size) {
+    /**
+     * Returns more zeroed memory, freed with the rest. Java 21 sleeps here in a shortage, so the
+     * monitor keeps the write lock's holder on its carrier.
+     */
+    synchronized MemorySegment allocate(long size) {
         MemorySegment segment = allocator.allocate(arena, size, CACHE_LINE_BYTES);
         bytes.addAndGet(size);
         return segment;

@@ -196,7 +196,8 @@ final class StoreAssembly {
                         toRebuild);
         StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures);
         WriteLock writeLock = new WriteLock();
-        scheduler.pinHolders(writeLock::isHeldByCurrentThread);
+        scheduler.pinHolders(
+                () -> writeLock.isHeldByCurrentThread() || starvationGuard.own() != null);
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveMemtable memtable =
                 new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer, toSync);

@@ -159,8 +159,8 @@ public final class ThreadScheduler implements Scheduler {
         if (future.isDone()) {
             return true;
         }
-        if (isLockHeld.getAsBoolean()) {
-            synchronized (this) { // only the lock's holder enters
+        if (Thread.currentThread().isVirtual() && isLockHeld.getAsBoolean()) {
+            synchronized (Thread.currentThread()) {
                 return awaitUndone(future, millis);
             }
         }

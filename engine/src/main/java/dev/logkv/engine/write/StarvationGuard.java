@@ -152,7 +152,7 @@ public final class StarvationGuard {
     }
 
     /** Returns the turn of the calling thread, or null if it has none. */
-    @Nullable Turn own() {
+    public @Nullable Turn own() {
         Turn present = turn;
         return present != null && present.owner == Thread.currentThread() ? present : null;
     }

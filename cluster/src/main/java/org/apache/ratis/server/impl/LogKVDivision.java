@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,7 +61,8 @@ public final class LogKVDivision extends RaftServerImpl {
                     var group = new LogKVDivision(server, id, machine);
                     groups.put(id, CompletableFuture.completedFuture(group));
                     try {
-                        return group.start();
+                        Preconditions.assertTrue(group.start(), "the group has not started");
+                        return true;
                     } catch (Throwable failure) {
                         groups.remove(id);
                         throw failure;
@@ -70,6 +72,8 @@ public final class LogKVDivision extends RaftServerImpl {
             thread.get().submit(start).get();
         } catch (ExecutionException e) {
             throw IOUtils.toIOException(e);
+        } catch (RejectedExecutionException e) {
+            throw new IOException("the Raft server is closed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw IOUtils.toInterruptedIOException("interrupted while " + id + " starts", e);

@@ -115,14 +115,24 @@ final class FewCarriersTest {
                     typed(turn, List.of(BY_VALUE)).put((long) number, "a");
                 }
                 case 7 -> {
-                    TypedBucket<Long, String> ids =
-                            db.bucket("ids", KeyCodec.ofLong(), Codec.ofString(), List.of());
-                    ids.put(ids.nextId(), "a");
+                    if (turn % 2 == 0) {
+                        insert(turn);
+                    } else {
+                        synchronized (this) {
+                            insert(turn);
+                        }
+                    }
                 }
                 case 8 -> db.bucket("plain").first(Range.all());
                 default -> administer(turn, key, directory);
             }
             return number;
+        }
+
+        /** Races for the first open of a bucket, and for the next id. */
+        private void insert(int turn) {
+            db.bucket("new" + turn / 10, KeyCodec.ofLong(), Codec.ofString(), List.of());
+            db.bucket("ids", KeyCodec.ofLong(), Codec.ofString(), List.of()).insert("a");
         }
 
         private TypedBucket<Long, String> typed(int turn, List<Index<String, ?>> indexes) {
