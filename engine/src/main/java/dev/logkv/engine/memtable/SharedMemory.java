@@ -1,8 +1,13 @@
 package dev.logkv.engine.memtable;
 
+import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.fs.DirectMemory;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An allocator that tracks the total memtable memory of several stores against one budget. It never
@@ -13,6 +18,11 @@ public final class SharedMemory implements MemoryAllocator {
 
     /** Usage causes no debt up to the budget divided by this, and a debt of 1 at twice that. */
     private static final int FREE_PART = 4;
+
+    private static final int PAGE_BYTES = 4 << 10;
+
+    /** The bytes of all instances that count as {@link DirectMemory}. */
+    private static final AtomicLong DIRECT = new AtomicLong();
 
     private final long budget;
     private final AtomicLong taken = new AtomicLong();
@@ -47,11 +57,28 @@ public final class SharedMemory implements MemoryAllocator {
         return taken.get();
     }
 
+    /** Returns memory that is not direct memory, or null if the temporary directory has none. */
+    private static @Nullable MemorySegment allocateUncounted(Arena arena, long bytes) {
+        MappedReads.settle(); // a fault of the caller must not be caught below
+        try {
+            MemorySegment memory = DirectMemory.mapZeros(arena, bytes);
+            for (long at = 0; at < bytes; at += PAGE_BYTES) {
+                memory.set(Layouts.U8, at, (byte) 0);
+            }
+            MappedReads.settle();
+            return memory;
+        } catch (IOException | InternalError e) {
+            MappedReads.takeFault();
+            return null;
+        }
+    }
+
     /** An arena that subtracts its allocations from the total when it is closed. */
     private final class Counted implements Arena {
 
         private final Arena arena;
         private final AtomicLong bytes = new AtomicLong();
+        private final AtomicLong directBytes = new AtomicLong();
 
         Counted(Arena arena) {
             this.arena = arena;
@@ -59,7 +86,16 @@ public final class SharedMemory implements MemoryAllocator {
 
         @Override
         public MemorySegment allocate(long size, long alignment) {
-            MemorySegment memory = arena.allocate(size, alignment);
+            // Nothing throttles the replay of a log, which needs all its memtables at once.
+            MemorySegment memory =
+                    DIRECT.get() + size > DirectMemory.budgetMax()
+                            ? allocateUncounted(arena, size)
+                            : null;
+            if (memory == null) {
+                memory = arena.allocate(size, alignment);
+                directBytes.addAndGet(size);
+                DIRECT.addAndGet(size);
+            }
             bytes.addAndGet(size);
             taken.addAndGet(size);
             return memory;
@@ -74,6 +110,7 @@ public final class SharedMemory implements MemoryAllocator {
         public void close() {
             arena.close();
             taken.addAndGet(-bytes.getAndSet(0));
+            DIRECT.addAndGet(-directBytes.getAndSet(0));
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Resources;
 import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.memtable.DirectMemory;
+import dev.logkv.engine.fs.DirectMemory;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
 import dev.logkv.engine.task.EngineThreads;

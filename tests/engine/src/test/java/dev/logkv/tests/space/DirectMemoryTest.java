@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
 import dev.logkv.Codec;
+import dev.logkv.ContinuousBackup;
 import dev.logkv.Durability;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.build.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +39,44 @@ final class DirectMemoryTest {
             assertThat(lines).singleElement().asString().contains("-XX:MaxDirectMemorySize=");
         } else {
             assertThat(lines).containsExactly("10", "10", "20");
+        }
+    }
+
+    @Test
+    void open_ofARestoredLogWhoseMemtablesExceedTheLimit_replaysAndFlushesIt() throws IOException {
+        Path store = temp.resolve("store");
+        Backup backups = Backup.in(temp.resolve("backups"));
+        Options options = Options.builder().segmentBytes(4 << 20).build();
+        try (LogKV db = LogKV.open(store, options);
+                ContinuousBackup backup = backups.start(store)) {
+            while (!backup.status().hasBackup()) {
+                Thread.yield();
+            }
+            for (long i = 0; i < 2 * KEYS; i++) {
+                db.put(Codec.ofLong().encode(i), new byte[0]);
+            }
+            db.sync();
+        }
+        Path restored = temp.resolve("restored");
+        backups.restore(restored);
+
+        List<String> limit = List.of("-XX:MaxDirectMemorySize=32m");
+        try (var child = ChildJvm.start(Recovering.class, limit, restored.toString())) {
+            assertThat(child.limited(child::lines))
+                    .containsExactly("beyond", "" + 2 * KEYS, "" + 2 * KEYS);
+        }
+    }
+
+    static final class Recovering {
+        public static void main(String[] arguments) {
+            try (LogKV db = LogKV.openReadOnly(Path.of(arguments[0]))) {
+                System.out.println(db.stats().indexBytes() > 32 << 20 ? "beyond" : "within");
+                System.out.println(Program.count(db));
+            }
+            try (LogKV db = LogKV.open(Path.of(arguments[0]))) {
+                db.compact();
+                System.out.println(Program.count(db));
+            }
         }
     }
 

@@ -1,7 +1,16 @@
-package dev.logkv.engine.memtable;
+package dev.logkv.engine.fs;
+
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 
 /**
  * The JVM's limit on the memory of arenas. Java 21 counts all of it against {@code
@@ -28,6 +37,21 @@ public final class DirectMemory {
                     ("on Java 21, a store needs at least %s MiB of direct memory, but this JVM allows %s MiB;"
                                     + " start it with -XX:MaxDirectMemorySize=512m, or use Java 22 or later")
                             .formatted(BYTES_MIN >> 20, BYTES >> 20));
+        }
+    }
+
+    /**
+     * Returns zeros that the limit does not count: a private mapping of an empty temporary file. A
+     * page needs the file until it is first written.
+     */
+    public static MemorySegment mapZeros(Arena arena, long bytes) throws IOException {
+        try (FileChannel file =
+                FileChannel.open(
+                        Files.createTempFile("logkv-", ".memtable"),
+                        READ,
+                        WRITE,
+                        DELETE_ON_CLOSE)) {
+            return file.map(FileChannel.MapMode.PRIVATE, 0, bytes, arena);
         }
     }
 
