@@ -1,5 +1,6 @@
 package dev.logkv.s3;
 
+import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.logkv.Backup;
+import dev.logkv.build.Needs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -118,16 +120,17 @@ class TypedSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "half, aws_secret_access_key",
-        "orphan, gone",
-        "process, exit value (7)",
-        "login, re-authenticate"
-    })
+    @CsvSource({"half, aws_secret_access_key", "orphan, gone", "login, re-authenticate"})
     void profile_thatGivesNoCredentials_saysWhy(String profile, String cause) {
         assertThatThrownBy(() -> credentials(Map.of("AWS_PROFILE", profile)))
                 .isInstanceOf(SdkClientException.class)
                 .hasMessageContaining(cause);
+    }
+
+    @Test
+    @Needs(POSIX_PROCESSES)
+    void profile_whoseProcessFails_givesItsExitCode() {
+        profile_thatGivesNoCredentials_saysWhy("process", "exit value (7)");
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.InSuite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +28,7 @@ final class DirectMemoryTest {
     @TempDir private Path temp;
 
     @Test
+    @InSuite("java-21")
     void stores_withDefaultOptionsInLittleDirectMemory_neverRunOutOfIt() throws IOException {
         assertThat(run("64m", KEYS)).containsExactly("" + KEYS, "" + KEYS, "" + 2 * KEYS);
     }
@@ -43,6 +45,7 @@ final class DirectMemoryTest {
     }
 
     @Test
+    @InSuite("java-21")
     void open_ofARestoredLogWhoseMemtablesExceedTheLimit_replaysAndFlushesIt() throws IOException {
         Path store = temp.resolve("store");
         Backup backups = Backup.in(temp.resolve("backups"));
