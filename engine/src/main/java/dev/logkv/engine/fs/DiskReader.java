@@ -47,8 +47,8 @@ final class DiskReader implements PositionalReader {
 
     /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
     int read(long offset, ByteBuffer target) throws IOException {
-        synchronized (
-                target) { // keeps the write lock's holder on its carrier; see Scheduler.pinHolders
+        // Keeps the write lock's holder on its carrier; see Scheduler.pinHolders.
+        synchronized (target) {
             return readAndWait(offset, target);
         }
     }

@@ -177,7 +177,7 @@ public interface Scheduler {
      * lock. On Java 21, threads that wait for that lock inside a monitor can occupy all carriers,
      * so that its holder would never run again.
      *
-     * @param isHeld returns whether the current thread holds the lock
+     * @param isHeld returns whether the current thread holds the lock, or has priority for it
      */
     default void pinHolders(BooleanSupplier isHeld) {}
 
