@@ -41,9 +41,17 @@ final class ClusterRates extends ClusterPart {
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of a run.")
     private double seconds = 2;
 
+    @Option(names = "--follower-reads", description = "Sends the reads to a follower.")
+    private boolean readsFromFollower;
+
     private record Contender(ServerKind kind, List<Server> nodes, Poll.Probe<Server> leader) {
         Load.Target target() throws IOException, InterruptedException {
             return new Load.Target(Objects.requireNonNull(leader.run()).port(), "");
+        }
+
+        Load.Target follower() throws IOException, InterruptedException {
+            int port = nodes.get((nodes.indexOf(leader.run()) + 1) % nodes.size()).port();
+            return new Load.Target(port, "", true);
         }
     }
 
@@ -104,9 +112,10 @@ final class ClusterRates extends ClusterPart {
             RateTable servers,
             RateTable client)
             throws IOException, InterruptedException {
-        List<Load.Target> leader = List.of(contender.target());
+        boolean usesFollower = readsFromFollower && cell.workload() == Workload.GET;
+        List<Load.Target> asked = List.of(usesFollower ? contender.follower() : contender.target());
         double cpuBefore = Server.cpuSeconds(contender.nodes());
-        var result = load.run(cell.server(), leader, cell.workload(), cell.pipeline(), seconds);
+        var result = load.run(cell.server(), asked, cell.workload(), cell.pipeline(), seconds);
         for (Server node : contender.nodes()) {
             node.settle(SETTLE_LIMIT);
         }

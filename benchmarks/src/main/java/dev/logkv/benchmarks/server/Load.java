@@ -39,8 +39,12 @@ final class Load {
     private final int connectionsMax;
     private final Duration timeout;
 
-    /** A leader's port, and the prefix of the keys that it gets. */
-    record Target(int port, String prefix) {}
+    /** A node's port, and the prefix of the keys that it gets. */
+    record Target(int port, String prefix, boolean isFollower) {
+        Target(int port, String prefix) {
+            this(port, prefix, false);
+        }
+    }
 
     /** The results of a run. The CPU time is the client's. */
     record Result(long requests, double rate, double cpuMicros) {}
@@ -141,6 +145,13 @@ final class Load {
             void connect(Selector selector) throws IOException {
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 channel.connect(Server.address(target.port()));
+                if (target.isFollower() && protocol instanceof RespProtocol) {
+                    channel.write(StandardCharsets.US_ASCII.encode("READONLY\r\n"));
+                    byte[] reply = channel.socket().getInputStream().readNBytes(5);
+                    if (!new String(reply, StandardCharsets.US_ASCII).equals("+OK\r\n")) {
+                        throw new IOException("the server refused READONLY");
+                    }
+                }
                 channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
             }
 

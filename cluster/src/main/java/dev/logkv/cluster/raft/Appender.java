@@ -3,10 +3,12 @@ package dev.logkv.cluster.raft;
 import dev.logkv.cluster.base.NodeClock;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -14,6 +16,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +41,18 @@ final class Appender extends GrpcLogAppender {
     /** How long entries are collected for a follower that the majority does not need. */
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    private static final long NONE = -1;
     private static final String CLOCK_PARAMETER = "logkv.clock";
 
     private final AwaitForSignal signal = new LatchedSignal();
     private final NodeClock clock;
+
+    /** The index whose commit the follower waits to learn of. */
+    private final AtomicLong awaited = new AtomicLong(NONE);
+
+    /** Ends the collection of a batch. */
+    private final LatchedSignal urgency = new LatchedSignal();
+
     private long notifiedNanos;
 
     private Appender(
@@ -79,6 +90,37 @@ final class Appender extends GrpcLogAppender {
         }
     }
 
+    /** Implements {@link RaftGroup#hurry}, on any thread. */
+    void hurry(long index) {
+        if (getFollower().getCommitIndex() < index) {
+            awaited.accumulateAndGet(index, Math::max);
+            urgency.signal();
+            notifyLogAppender();
+        }
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
+            long callId, boolean heartbeat) throws RaftLogIOException {
+        long index = awaited.get();
+        boolean announces = owesCommit();
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        if (request != null
+                && (request.getLeaderCommit() >= index || (announces && !hasAppendEntries()))) {
+            awaited.compareAndSet(index, NONE);
+        }
+        return request;
+    }
+
+    /** A heartbeat can carry the commit index only if the follower has acknowledged all entries. */
+    private boolean owesCommit() {
+        long index = awaited.get();
+        return index != NONE
+                && index <= getRaftLog().getLastCommittedIndex()
+                && !hasPendingDataRequests()
+                && !hasAppendEntries();
+    }
+
     @Override
     public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
         checkSilentNewcomer();
@@ -106,12 +148,15 @@ final class Appender extends GrpcLogAppender {
     @Override
     public long getHeartbeatWaitTimeMs() {
         FollowerInfo follower = getFollower();
-        return Math.min(
-                super.getHeartbeatWaitTimeMs(),
-                Math.max(
-                        HEARTBEAT_MILLIS - follower.getLastRpcResponseTime().elapsedTimeMs(),
-                        HEARTBEAT_MILLIS / 2
-                                - follower.getLastHeartbeatSendTime().elapsedTimeMs()));
+        return owesCommit()
+                ? 0
+                : Math.min(
+                        super.getHeartbeatWaitTimeMs(),
+                        Math.max(
+                                HEARTBEAT_MILLIS
+                                        - follower.getLastRpcResponseTime().elapsedTimeMs(),
+                                HEARTBEAT_MILLIS / 2
+                                        - follower.getLastHeartbeatSendTime().elapsedTimeMs()));
     }
 
     /** Ratis also wakes the sender after each reply, when there is usually nothing to send. */
@@ -161,9 +206,15 @@ final class Appender extends GrpcLogAppender {
      * with the next batch, and they swap roles.
      */
     private void collectIfSpare() {
-        if (getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex()
+        urgency.clear();
+        if (awaited.get() == NONE
+                && getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex()
                 && !getLeaderState().isFollowerBootstrapping(getFollower())) {
-            LockSupport.parkNanos(BATCH_NANOS);
+            try {
+                urgency.await(BATCH_NANOS, TimeUnit.NANOSECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -178,8 +229,12 @@ final class Appender extends GrpcLogAppender {
         @Override
         public boolean await(long time, TimeUnit unit) throws InterruptedException {
             boolean signaled = signals.tryAcquire(time, unit);
-            signals.drainPermits();
+            clear();
             return signaled;
+        }
+
+        void clear() {
+            signals.drainPermits();
         }
 
         @Override

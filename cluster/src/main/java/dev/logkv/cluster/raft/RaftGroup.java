@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -23,6 +22,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
@@ -201,22 +201,43 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns how many other members are known to have the log up to a committed index. Only a
-     * leader learns that at once; a follower knows what they have committed.
+     * Returns how many other members are known to have applied the log up to a committed index. A
+     * leader {@linkplain #hurry hurries} the rest, and a follower learns with its heartbeats.
      */
     public int othersWith(long index) {
-        long[] matched = division.getInfo().getFollowerMatchIndices();
-        LongStream indexes =
-                matched != null
-                        ? LongStream.of(matched)
-                        : division.getCommitInfos().stream()
-                                .filter(
-                                        member ->
-                                                !member.getServer()
-                                                        .getId()
-                                                        .equals(server.getId().toByteString()))
-                                .mapToLong(CommitInfoProto::getCommitIndex);
-        return (int) indexes.filter(each -> each >= index).count();
+        int count = 0;
+        for (CommitInfoProto member : division.getCommitInfos()) {
+            String other = member.getServer().getId().toStringUtf8();
+            if (member.getCommitIndex() < index) {
+                hurry(other, index);
+            } else if (!other.equals(server.getId().toString())) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /**
+     * Returns an index up to which the log has all entries that were committed before this call, if
+     * this member is the leader of a term and no later term has one. Returns -1 if it is not.
+     */
+    public long readIndex(long term) {
+        if (term() != term || !isElected()) {
+            return -1;
+        }
+        // A new leader has all committed entries, but does not know yet which they are.
+        long index = leads() ? division.getRaftLog().getLastCommittedIndex() : lastIndex();
+        return term() == term ? index : -1;
+    }
+
+    /**
+     * Makes a leader send a follower the log up to an index, and the news of its commit, as soon as
+     * it can. Otherwise the former may wait for a batch, and the latter for the next heartbeat.
+     */
+    public void hurry(String follower, long index) {
+        ((LogKVDivision) division)
+                .appender(RaftPeerId.valueOf(follower))
+                .ifPresent(appender -> ((Appender) appender).hurry(index));
     }
 
     /** Changes the voters, if they are still the expected ones. The result says whether it did. */

@@ -32,8 +32,8 @@ import org.apache.ratis.util.function.CheckedFunction;
  *   <li>It grants a vote, and acknowledges an entry, before {@linkplain VoteFile the term} is
  *       durable.
  *   <li>It acknowledges an entry that is sent again, while the first copy still awaits its fsync.
- *   <li>It reports entries as committed that await their fsync. {@link Appender} relies on that
- *       index.
+ *   <li>It reports entries as committed that await their fsync. Only applied ones are reported
+ *       here, on which {@link Appender} and {@link RaftGroup#othersWith} rely.
  * </ul>
  *
  * <p>Requests for a group that is starting are refused too. An append would start its follower
@@ -136,7 +136,10 @@ final class RaftInterceptor implements ServerInterceptor {
             voteFile(division).mark(reply.getTerm());
         }
         RaftLog log = division.getRaftLog();
-        return limit(limitCommit(reply, log.getLastCommittedIndex()), log.getFlushIndex());
+        long applied = ((RatisStateMachine) division.getStateMachine()).appliedIndex();
+        return limit(
+                limitCommit(reply, Math.min(applied, log.getLastCommittedIndex())),
+                log.getFlushIndex());
     }
 
     private static AppendEntriesReplyProto limitCommit(

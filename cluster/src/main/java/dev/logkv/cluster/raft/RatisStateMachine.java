@@ -63,6 +63,10 @@ final class RatisStateMachine extends BaseStateMachine {
         return voteFile;
     }
 
+    long appliedIndex() {
+        return state.applied().index();
+    }
+
     long neededIndex() {
         return neededIndex;
     }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The periodic duties of a replica while it leads: handing over, changing the voters and setting
@@ -29,8 +28,8 @@ final class Leadership {
     /** A shard takes no commands during a handover, so one that does not work must end soon. */
     private static final long HANDOVER_MILLIS_MAX = 2_000;
 
-    /** The time for the round that has begun to be appended, so that it is not refused. */
-    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+    /** A round that has begun is refused if it takes longer than this. */
+    private static final long ROUND_MILLIS_MAX = 500;
 
     /** A successor has answered within this time, and lacks at most this many entries. */
     private static final long SUCCESSOR_SILENCE_MILLIS_MAX = 600;
@@ -133,9 +132,11 @@ final class Leadership {
     }
 
     private void handOver(String successor) {
-        replica.setSuspended(true);
+        CompletableFuture<Boolean> lastRound = replica.suspend();
         try {
-            LockSupport.parkNanos(ROUND_NANOS);
+            replica.group().hurry(successor, replica.group().lastIndex());
+            lastRound.completeOnTimeout(false, ROUND_MILLIS_MAX, TimeUnit.MILLISECONDS).join();
+            replica.group().hurry(successor, replica.group().lastIndex());
             boolean succeeded =
                     replica.group()
                             .transferLeadership(successor, HANDOVER_MILLIS_MAX)
@@ -146,7 +147,7 @@ final class Leadership {
                 delay.handoverFailed();
             }
         } finally {
-            replica.setSuspended(false);
+            replica.resume();
             listener.changed();
         }
     }

@@ -94,9 +94,10 @@ final class ReadIndex {
         var spare = new AtomicInteger(voters.size() - needed);
         for (Voter voter : voters) {
             var _ =
-                    terms.isInTerm(voter, shard, term)
+                    terms.ask(voter, shard)
                             .thenAccept(
-                                    agrees -> {
+                                    answer -> {
+                                        boolean agrees = answer.term() == term;
                                         if (agrees
                                                 && agreeing.add(voter)
                                                 && agreeing.size() >= needed

@@ -62,12 +62,19 @@ final class ShardMachine implements StateMachine {
     /** Whether this replica has appended a proposal since it last applied an entry. */
     private volatile boolean awaitsEntry;
 
+    private volatile Runnable onApplied = () -> {};
+
     ShardMachine(ReplicaStore store, Clones clones, NodeClock clock, ReplicaListener listener) {
         this.clones = clones;
         this.store = store;
         this.clock = clock;
         this.listener = listener;
         shard = store.applied().shard();
+    }
+
+    /** Sets an action that follows each applied entry. It must not block. */
+    void onApplied(Runnable action) {
+        onApplied = action;
     }
 
     /**
@@ -180,6 +187,7 @@ final class ShardMachine implements StateMachine {
             // Had it been accepted, that would have happened before an entry of a later term.
             pending.fail("the leader of " + shard + " has changed", false);
         }
+        onApplied.run();
         if (entry.isConfiguration()) {
             listener.changed();
         }

@@ -59,7 +59,10 @@ public final class ShardReplica implements Replica {
     private final Headroom headroom;
     private final SplitState split;
     private final ReadIndex reads;
-    private volatile boolean isSuspended;
+    private final CatchUp catchUp;
+
+    /** Null unless it is suspended. Completes once no round of the leader is in progress. */
+    private volatile @Nullable CompletableFuture<Boolean> suspension;
 
     // Only the thread that runs the round, which the server hands over between its threads.
     private Entry.@Nullable Basis basis;
@@ -85,6 +88,8 @@ public final class ShardReplica implements Replica {
         group = resources.raft().start(directory, machine);
         split = new SplitState(store, group);
         reads = new ReadIndex(group, resources.terms(), clock);
+        catchUp = new CatchUp(group, store, resources.terms(), clock);
+        machine.onApplied(catchUp::check);
     }
 
     @Override
@@ -105,6 +110,11 @@ public final class ShardReplica implements Replica {
     @Override
     public boolean hasRoomFor(long bytes) {
         return headroom.hasRoomFor(bytes);
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp() {
+        return catchUp.request();
     }
 
     @Override
@@ -142,6 +152,10 @@ public final class ShardReplica implements Replica {
         basis = null;
         split.beginRound();
         if (time == null) {
+            CompletableFuture<Boolean> suspended = suspension;
+            if (suspended != null) {
+                suspended.complete(true); // rounds do not overlap
+            }
             return null;
         }
         basis = new Entry.Basis(term, applied.accepted());
@@ -229,6 +243,7 @@ public final class ShardReplica implements Replica {
     /** Gives up on a round that has been in flight for too long. */
     void checkTimeout() {
         reads.checkTimeout();
+        catchUp.tick();
         machine.checkTimeout();
     }
 
@@ -253,7 +268,9 @@ public final class ShardReplica implements Replica {
 
     /** Returns the time at a reading of the node's clock, or null unless it may run rounds. */
     Clocks.@Nullable Time servedTime(long nodeMillis) {
-        return !isSuspended && leads() ? view.clocks().time(nodeMillis, group.hasOneVoter()) : null;
+        return !isSuspended() && leads()
+                ? view.clocks().time(nodeMillis, group.hasOneVoter())
+                : null;
     }
 
     /** Returns whether a split or a recovery has made the group, and it has seen no election. */
@@ -266,13 +283,22 @@ public final class ShardReplica implements Replica {
         return group.isElected() && (!leads() || machine.awaitsEntry());
     }
 
-    /** Sets whether no round may begin, because the leadership is about to move. */
-    void setSuspended(boolean suspended) {
-        isSuspended = suspended;
+    /**
+     * Lets no further round lead, because the leadership is about to move. The result completes
+     * with the server's next round, which any waiting request starts.
+     */
+    CompletableFuture<Boolean> suspend() {
+        var suspended = new CompletableFuture<Boolean>();
+        suspension = suspended;
+        return suspended;
+    }
+
+    void resume() {
+        suspension = null;
     }
 
     public boolean isSuspended() {
-        return isSuspended;
+        return suspension != null;
     }
 
     /** Returns the latest configuration. It is stable only once this replica has applied it. */
@@ -299,12 +325,13 @@ public final class ShardReplica implements Replica {
 
     /** Stops the group. The store stays open. */
     void stop() throws IOException {
-        isSuspended = true;
+        var _ = suspend();
         try {
             group.stop();
         } finally {
             machine.stopped();
             reads.stop();
+            catchUp.stop();
         }
     }
 

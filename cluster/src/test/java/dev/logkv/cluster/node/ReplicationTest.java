@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +103,51 @@ class ReplicationTest {
         assertThat(cluster.leader(0).get(0, "before")).isEqualTo(bytes("handover"));
         leader.close();
         leader.restart();
+    }
+
+    @Test
+    void catchUp_rightAfterAWrite_appliesItOnEachFollower() {
+        List<TestNode> followers = cluster.followers(0);
+        for (int i = 0; i < 20; i++) {
+            TestNode follower = followers.get(i % 2);
+            cluster.put(0, "version", "v" + i);
+
+            assertThat(follower.replica(0).catchUp().join()).isEqualTo(true);
+
+            assertThat(follower.get(0, "version")).isEqualTo(bytes("v" + i));
+        }
+    }
+
+    @Test
+    void trackReplication_countsAFollowerOnlyOnceItHasAppliedTheWrite() {
+        List<TestNode> followers = cluster.followers(0);
+        for (int i = 0; i < 10; i++) {
+            IntSupplier count = cluster.put(0, "counted", "v" + i).replica(0).trackReplication();
+
+            cluster.await(() -> count.getAsInt() == 2);
+
+            for (TestNode follower : followers) {
+                assertThat(follower.get(0, "counted")).isEqualTo(bytes("v" + i));
+            }
+        }
+    }
+
+    @Test
+    void catchUp_withoutALeader_waitsOnlyOnce_andIsCurrentAgainAfterAnElection() {
+        TestNode survivor = cluster.followers(0).getFirst();
+        List<TestNode> others = cluster.nodes.stream().filter(node -> node != survivor).toList();
+        Replica replica = survivor.replica(0);
+        TestNode.closeAll(others);
+
+        CompletableFuture<?> first = replica.catchUp();
+        survivor.skip(Duration.ofSeconds(1));
+
+        assertThat(first.join()).isEqualTo(false);
+        assertThat(replica.catchUp().getNow(null)).isEqualTo(false);
+        others.forEach(TestNode::restart);
+        cluster.put(0, "healed", "v");
+        cluster.await(() -> replica.catchUp().join().equals(true));
+        assertThat(survivor.get(0, "healed")).isEqualTo(bytes("v"));
     }
 
     @Test

@@ -35,6 +35,14 @@ public final class ClientInput {
     /** The error that follows the requests ahead. */
     private @Nullable ProtocolException aheadError;
 
+    /** See {@link #arrival}. */
+    private long stamp;
+
+    /** How many parsed requests had arrived by then, starting with the one that was taken last. */
+    private int stampedRequests;
+
+    private long chunksSinceStamp;
+
     private long countedBytes;
     private boolean isReading = true;
     private boolean hasEnded;
@@ -54,7 +62,39 @@ public final class ClientInput {
         }
 
         isAheadClosed = false;
-        return parser.next(isAuthenticated);
+        byte[][] request = parseNext(isAuthenticated);
+        if (request != null) {
+            stampedRequests = Math.max(0, stampedRequests - 1);
+        }
+        return request;
+    }
+
+    /**
+     * Returns a time by which the request that was taken last had arrived. All input that is queued
+     * at the first call shares that time, so later input does not hold it back.
+     *
+     * @param now a reading of any clock that never goes back
+     */
+    public long arrival(long now) {
+        if (stampedRequests == 0) {
+            stamp = now;
+            stampedRequests = 1 + ahead.size();
+            chunksSinceStamp = 0;
+        }
+        return stamp;
+    }
+
+    /** Returns whether the requests ahead have the same {@link #arrival}. */
+    public boolean hasOneArrival() {
+        return stampedRequests > ahead.size();
+    }
+
+    private byte @Nullable [][] parseNext(boolean isAuthenticated) throws ProtocolException {
+        byte[][] request = parser.next(isAuthenticated);
+        if (request != null && parser.queuedChunks() >= chunksSinceStamp) {
+            stampedRequests++;
+        }
+        return request;
     }
 
     /**
@@ -85,7 +125,7 @@ public final class ClientInput {
         }
         try {
             while (aheadError == null && ahead.size() < countMax && aheadBytes < QUEUED_BYTES_MAX) {
-                byte[][] request = parser.next(true);
+                byte[][] request = parseNext(true);
                 if (request == null) {
                     return;
                 }
@@ -105,6 +145,7 @@ public final class ClientInput {
         aheadBytes -= RequestParser.heapBytes(request);
         isAheadClosed &= shown > 0;
         shown = Math.max(0, shown - 1);
+        stampedRequests = Math.max(0, stampedRequests - 1);
         return request;
     }
 
@@ -161,6 +202,7 @@ public final class ClientInput {
 
     void append(byte[] bytes) {
         parser.append(bytes);
+        chunksSinceStamp++;
     }
 
     void append(byte[][] request) {

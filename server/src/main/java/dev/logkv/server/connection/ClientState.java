@@ -52,6 +52,8 @@ public sealed interface ClientState {
         DISK,
         /** The end of a write stall. */
         STALL,
+        /** The writes that a follower must apply before it runs a read. */
+        CATCH_UP,
         /** The other parts of a {@link Fanout}. */
         FANOUT;
 
@@ -60,7 +62,7 @@ public sealed interface ClientState {
          * only the server being slow.
          */
         public boolean blocks() {
-            return this != DISK && this != STALL && this != FANOUT;
+            return this != DISK && this != STALL && this != CATCH_UP && this != FANOUT;
         }
     }
 }

@@ -78,6 +78,11 @@ public final class RequestParser {
         return queuedBytes + chunk.length - position;
     }
 
+    /** Returns how many of the appended arrays it has not begun to parse. */
+    public int queuedChunks() {
+        return chunks.size();
+    }
+
     /** Returns the memory of all input that has not been returned as a request yet. */
     public long retainedBytes() {
         return queuedBytes

@@ -93,7 +93,8 @@ public final class Admission implements Intake {
             if (router == null
                     || !command.isShardLocal()
                     || !client.session().permits(command, arguments)
-                    || (lane.isFollower() && !command.has(Flag.READONLY))) {
+                    || (lane.isFollower()
+                            && !(command.has(Flag.READONLY) && client.input().hasOneArrival()))) {
                 return null;
             }
             return router.routeLike(first, new Run(command, arguments, first.user()));

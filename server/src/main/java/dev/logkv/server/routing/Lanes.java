@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public final class Lanes {
     private static final int REDIRECT_TICKS_MIN = 2;
     private static final int REDIRECT_TICKS_MAX = 30;
 
-    private record Shard(Lane lane, ReplicaBackend backend) {}
+    private record Shard(Lane lane, ReplicaBackend backend, FollowerReads reads) {}
 
     private final Node node;
     private final CommandTable commands;
@@ -46,6 +47,7 @@ public final class Lanes {
     private final @Nullable Leaders leaders;
     private final @Nullable Switchover switchover;
     private final Map<Integer, Shard> shards = new HashMap<>();
+    private final AtomicLong catchUps = new AtomicLong();
 
     /** Includes the lanes of detached replicas, until they are idle. */
     private final Set<Lane> all = new LinkedHashSet<>();
@@ -229,17 +231,24 @@ public final class Lanes {
         return shard == null ? null : shard.lane();
     }
 
+    /** Returns the reads that wait for this node's replica of a shard, which must exist. */
+    FollowerReads followerReads(int index) {
+        return Objects.requireNonNull(shards.get(index)).reads();
+    }
+
     void attach(Replica replica) {
+        var reads = new FollowerReads(replica, node.loop(), catchUps);
         var backend =
                 new ReplicaBackend(
                         replica,
                         Objects.requireNonNull(node.cluster()),
-                        Objects.requireNonNull(leaders));
+                        Objects.requireNonNull(leaders),
+                        reads);
         var lane = factory.create(backend, home, this::becameIdle);
         if (stopping) {
             lane.stop();
         }
-        shards.put(replica.shard(), new Shard(lane, backend));
+        shards.put(replica.shard(), new Shard(lane, backend, reads));
         all.add(lane);
         topologyChanged();
     }

@@ -23,13 +23,15 @@ final class ReplicaBackend implements Backend {
     private final Replica replica;
     private final Cluster cluster;
     private final Leaders leaders;
+    private final FollowerReads reads;
     private Replica.@Nullable Lead lead;
     private boolean attached = true;
 
-    ReplicaBackend(Replica replica, Cluster cluster, Leaders leaders) {
+    ReplicaBackend(Replica replica, Cluster cluster, Leaders leaders, FollowerReads reads) {
         this.replica = replica;
         this.cluster = cluster;
         this.leaders = leaders;
+        this.reads = reads;
     }
 
     /** Makes all later rounds those of a follower, which do not call the replica. */
@@ -50,6 +52,7 @@ final class ReplicaBackend implements Backend {
 
     @Override
     public long beginRound(long clockMillis, Runnable distrust) {
+        reads.beginRound();
         Replica.Lead previous = lead;
         lead = null;
         try {

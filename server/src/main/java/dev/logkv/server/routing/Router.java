@@ -48,7 +48,7 @@ final class Router {
     }
 
     /**
-     * Returns a request with its lane, or null if its client now waits for a leader.
+     * Returns a request with its lane, or null if its client now waits for the cluster.
      *
      * @param current see {@link Intake#admit}
      * @throws CommandException if this node does not serve the request
@@ -134,7 +134,11 @@ final class Router {
         if (lane != null
                 && lane.slots().equals(request.shard())
                 && mayServe(lane, lane.equals(current), client, request)) {
-            return new Pending(request, lane);
+            boolean waits =
+                    lane.equals(current)
+                            && lane.isFollower()
+                            && lanes.followerReads(shard).hold(client, request);
+            return waits ? null : new Pending(request, lane);
         }
         String moved = leaders.moved(request.slot());
         if (moved != null) {

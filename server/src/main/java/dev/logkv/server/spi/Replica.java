@@ -1,6 +1,7 @@
 package dev.logkv.server.spi;
 
 import dev.logkv.LogKV;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,16 @@ public interface Replica extends Committer {
      */
     @Nullable Lead beginRound(long millis);
 
-    /** Returns the time of the last applied round, for reads that may be stale. */
+    /**
+     * Brings a follower up to date. The result completes, on any thread, when the store has every
+     * write that was acknowledged before this call, or when no leader could confirm that in time.
+     * Calls do not overlap.
+     */
+    default CompletableFuture<?> catchUp() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** Returns the time of the last applied round, for the reads of a follower. */
     long appliedMillis();
 
     /**
@@ -46,8 +56,8 @@ public interface Replica extends Committer {
     }
 
     /**
-     * Returns a count of the other replicas that are known to have fsynced all that this one has
-     * applied by now. The count rises as they catch up, and is cheap to read.
+     * Returns a count of the other replicas that are known to have fsynced and applied all that
+     * this one has applied by now. The count rises as they catch up, and is cheap to read.
      */
     default IntSupplier trackReplication() {
         return () -> 0;

@@ -39,6 +39,8 @@ public final class FakeReplica implements Replica {
     private volatile CompletableFuture<String> writer = new CompletableFuture<>();
     private volatile long appliedMillis;
     private volatile int followers = 1;
+    private final BlockingQueue<CompletableFuture<Boolean>> catchUps = new LinkedBlockingQueue<>();
+    private volatile boolean holdsCatchUps;
 
     FakeReplica(int shard) {
         this.shard = shard;
@@ -99,6 +101,17 @@ public final class FakeReplica implements Replica {
         return commit;
     }
 
+    /** Sets whether catch-ups wait for the test, which gets them from {@link #awaitCatchUp}. */
+    public void holdCatchUps(boolean holding) {
+        holdsCatchUps = holding;
+    }
+
+    public CompletableFuture<Boolean> awaitCatchUp() throws InterruptedException {
+        CompletableFuture<Boolean> catchUp = catchUps.poll(30, TimeUnit.SECONDS);
+        assertThat(catchUp).as("a held catch-up").isNotNull();
+        return catchUp;
+    }
+
     /** Returns the number of commits that were started. */
     public long commits() {
         return commits.get();
@@ -127,6 +140,17 @@ public final class FakeReplica implements Replica {
     @Override
     public Lead beginRound(long millis) {
         return leads ? new Lead(epoch.get(), Math.max(millis, appliedMillis)) : null;
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp() {
+        var catchUp = new CompletableFuture<Boolean>();
+        if (holdsCatchUps) {
+            catchUps.add(catchUp);
+        } else {
+            catchUp.complete(true);
+        }
+        return catchUp;
     }
 
     @Override

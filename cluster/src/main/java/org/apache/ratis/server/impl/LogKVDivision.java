@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -11,8 +12,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.IOUtils;
@@ -102,5 +105,10 @@ public final class LogKVDivision extends RaftServerImpl {
     /** Sets the range of the election timeout. */
     public void setTimeouts(TimeDuration min, TimeDuration max) {
         timeouts = new Timeouts(min, max, timeouts.rpcSleepTime(), timeouts.rpcSlownessTimeout());
+    }
+
+    /** Returns the sender of the log to a follower, if this member leads. */
+    public Optional<LogAppender> appender(RaftPeerId follower) {
+        return getRole().getLeaderState().flatMap(leader -> leader.getLogAppender(follower));
     }
 }

@@ -123,7 +123,11 @@ public final class PersistenceCommands {
                 deployment.cluster() != null || deployment.durability() == Durability.SYNC;
         if (isSynced || !wantsLocal || Execution.of(call).isNested()) {
             waits.reply(
-                    call, replicas, millis, (reply, count) -> writeCounts(reply, isSynced, count));
+                    call,
+                    replicas,
+                    millis,
+                    false,
+                    (reply, count) -> writeCounts(reply, isSynced, count));
             return;
         }
         CompletableFuture<Boolean> synced = sync.request(call);

@@ -53,16 +53,23 @@ public final class ReplicaWaits {
      * have them, or a time has passed.
      *
      * @param millis 0 for no limit
+     * @param isForReads whether a replica counts only once a read there returns the writes
      */
-    void reply(Call call, long wanted, long millis, BiConsumer<ReplyBuffer, Long> writer) {
+    void reply(
+            Call call,
+            long wanted,
+            long millis,
+            boolean isForReads,
+            BiConsumer<ReplyBuffer, Long> writer) {
         Execution execution = Execution.of(call);
         long guaranteed = guaranteed();
-        if (cluster == null || wanted <= guaranteed || execution.isNested()) {
+        long least = isForReads ? 0 : guaranteed;
+        if (cluster == null || wanted <= least || execution.isNested()) {
             writer.accept(call.reply(), guaranteed);
             return;
         }
         Topology topology = cluster.topology();
-        var wait = new Wait(execution.client(), guaranteed, millis);
+        var wait = new Wait(execution.client(), guaranteed, least, millis);
         execution.afterCommit(() -> wait.begin(topology, wanted));
         execution.replyLater(() -> wait.result, writer);
     }
@@ -72,14 +79,16 @@ public final class ReplicaWaits {
         private final List<IntSupplier> counts = new ArrayList<>();
         private final Client client;
         private final long guaranteed;
+        private final long least;
         private final long nanosMax;
         private final long startNanos = System.nanoTime();
         private long needed;
         private long polls;
 
-        Wait(Client client, long guaranteed, long millis) {
+        Wait(Client client, long guaranteed, long least, long millis) {
             this.client = client;
             this.guaranteed = guaranteed;
+            this.least = least;
             nanosMax = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
@@ -108,13 +117,13 @@ public final class ReplicaWaits {
                         || System.nanoTime() - startNanos >= nanosMax
                         || client.hasEnded()
                         || client.input().hasEnded()) {
-                    result.complete(Math.max(count, guaranteed));
+                    result.complete(counts.isEmpty() ? guaranteed : Math.max(count, least));
                 } else {
                     long millis = polls++ < QUICK_POLLS ? QUICK_POLL_MILLIS : SLOW_POLL_MILLIS;
                     var _ = loop.schedule(this::poll, millis, TimeUnit.MILLISECONDS);
                 }
             } catch (RuntimeException _) {
-                result.complete(guaranteed); // a replica has stopped
+                result.complete(least); // a replica has stopped
             }
         }
     }

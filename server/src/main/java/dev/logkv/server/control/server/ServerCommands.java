@@ -157,6 +157,7 @@ public final class ServerCommands {
                 call,
                 call.integer(1),
                 ClientCommands.timeoutMillis(call, 2),
+                true,
                 (reply, count) -> reply.integer(count));
     }
 }

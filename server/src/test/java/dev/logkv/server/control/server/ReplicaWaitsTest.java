@@ -35,6 +35,19 @@ class ReplicaWaitsTest {
     }
 
     @Test
+    void wait_countsOnlyReplicasThatShowTheWrites_butWaitaofTheMajorityThatHasSyncedThem() {
+        node.replica(0).setFollowers(0);
+        assertThat(node.run("SET b 1", "WAIT 1 1")).isEqualTo(":0");
+        node.expect("WAITAOF 0 1 0", "[:1, :1]");
+        RespClient client = node.send("SET b 2", "WAIT 1 0");
+        node.awaitWaiting(1);
+
+        node.replica(0).setFollowers(1);
+
+        assertThat(client.read(2)).containsExactly("+OK", ":1");
+    }
+
+    @Test
     void wait_ofAClientThatLeaves_ends() {
         RespClient client = node.send("WAIT 2 0");
         node.awaitWaiting(1);

@@ -1,0 +1,126 @@
+package dev.logkv.server.routing;
+
+import static dev.logkv.server.testing.FakeCluster.OTHER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.testing.FakeReplica;
+import dev.logkv.server.testing.FakeReplica.HeldCommit;
+import dev.logkv.server.testing.RespClient;
+import dev.logkv.server.testing.TestNode;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a follower runs a read only after a catch-up that began after its arrival. */
+@Timeout(60)
+class FollowerReadsTest {
+    @RegisterExtension final TestNode node = new TestNode(1);
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"GET b|new", "DBSIZE|:1", "KEYS *|[b]", "SCAN 0|[0, [b]]", "RANDOMKEY|b"})
+    void read_seesWhatItsCatchUpHasApplied(String command, String reply) throws Exception {
+        Effects write = unapplied("SET b new");
+        RespClient client = readOnlyClient().sendRaw(command + "\r\n");
+        client.flush();
+
+        CompletableFuture<Boolean> catchUp = replica().awaitCatchUp();
+        replica().apply(write);
+        catchUp.complete(true);
+
+        assertThat(client.read()).isEqualTo(reply);
+    }
+
+    @Test
+    void transaction_seesWhatWasAppliedBeforeItsExec() throws Exception {
+        Effects write = unapplied("SET b new");
+        RespClient client = readOnlyClient();
+        client.run("MULTI");
+        assertThat(client.run("GET b")).isEqualTo("+QUEUED");
+        client.send("EXEC").flush();
+
+        CompletableFuture<Boolean> catchUp = replica().awaitCatchUp();
+        replica().apply(write);
+        catchUp.complete(true);
+
+        assertThat(client.read()).isEqualTo("[new]");
+    }
+
+    /** With three shards, the reads run on a shard thread. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void pipeline_sharesACatchUp_butLaterInputWaitsForTheNext(int shards) throws Exception {
+        node.restart(shards, options -> options.shardThreads(2));
+        Effects write = unapplied("SET b new");
+        RespClient client = readOnlyClient().sendRaw("GET b\r\n".repeat(100));
+        client.flush();
+        CompletableFuture<Boolean> first = replica().awaitCatchUp();
+        long received = receivedBytes();
+        client.sendRaw("GET b\r\n".repeat(1_000)).flush();
+        while (receivedBytes() < received + 7_000) {
+            Thread.onSpinWait();
+        }
+
+        first.complete(true);
+        assertThat(client.read(100)).isEqualTo(Collections.nCopies(100, "nil"));
+        CompletableFuture<Boolean> second = replica().awaitCatchUp();
+        replica().apply(write);
+        replica().holdCatchUps(false);
+        second.complete(true);
+
+        assertThat(client.read(1_000)).containsOnly("new");
+    }
+
+    @Test
+    void read_thatArrivesDuringAnothersCatchUp_waitsForTheNext() throws Exception {
+        Effects write = unapplied("SET b new");
+        RespClient early = readOnlyClient();
+        RespClient late = readOnlyClient();
+        early.send("GET", "b").flush();
+        CompletableFuture<Boolean> first = replica().awaitCatchUp();
+        late.send("GET", "b").flush();
+        node.client().runUntil("INFO clients", info -> info.contains("parked_clients:2"));
+
+        first.complete(true);
+        assertThat(early.read()).isEqualTo("nil");
+        CompletableFuture<Boolean> second = replica().awaitCatchUp();
+        replica().apply(write);
+        second.complete(true);
+
+        assertThat(late.read()).isEqualTo("new");
+    }
+
+    /** Returns the effects of a command, which the replica lacks when it becomes a follower. */
+    private Effects unapplied(String command) throws InterruptedException {
+        replica().holdNextCommit();
+        RespClient writer = node.send(command);
+        HeldCommit commit = replica().awaitCommit();
+        commit.fail(true);
+        assertThat(writer.read()).startsWith("-UNKNOWN");
+        node.cluster().setLeader(0, OTHER);
+        replica().holdCatchUps(true);
+        return commit.effects();
+    }
+
+    private long receivedBytes() {
+        String info = node.run("INFO stats");
+        return Long.parseLong(info.replaceFirst("(?s).*total_net_input_bytes:(\\d+).*", "$1"));
+    }
+
+    private RespClient readOnlyClient() {
+        RespClient client = node.connect();
+        client.run("READONLY");
+        return client;
+    }
+
+    private FakeReplica replica() {
+        return node.replica(0);
+    }
+}
