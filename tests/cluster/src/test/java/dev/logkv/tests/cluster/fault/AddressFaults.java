@@ -132,6 +132,7 @@ final class AddressFaults {
 
     private static void unmount(TestNode node) {
         Directories.move(node.directory(), volume(node));
+        node.noteDataLoss();
     }
 
     private static void mount(TestNode node) {

@@ -75,6 +75,7 @@ final class DiskFaults {
         earlier.removeIf(store -> nodes.size() > 1 && store.isBehindPurge());
         stage.note("SIGKILL " + nodes + ", and set back " + earlier.size() + " stores");
         earlier.forEach(EarlierStore::putBack);
+        nodes.forEach(TestNode::noteDataLoss);
         Directories.delete(copies);
         stage.restart(nodes);
     }
@@ -84,6 +85,7 @@ final class DiskFaults {
         int shard = stage.anyShard();
         TestNode node = stage.pick(stage.replicas(shard));
         node.kill();
+        node.noteDataLoss();
         try {
             Path file =
                     stage.pick(

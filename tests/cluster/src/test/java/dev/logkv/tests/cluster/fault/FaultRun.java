@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 
 /**
  * Injects faults into a cluster under load. After each, every shard must accept writes and the
- * cluster must settle. After each phase of several faults, the history and the digests are checked.
- * The seed fixes the order of the faults; their victims and timing also depend on the elections.
+ * cluster must settle, with current followers. After each phase of several faults, the history and
+ * the digests are checked. The seed fixes the order of the faults; their victims and timing also
+ * depend on the elections.
  */
 final class FaultRun implements AutoCloseable {
     /** Starts the line that is printed after each fault, and precedes its name. */
@@ -75,6 +76,7 @@ final class FaultRun implements AutoCloseable {
             try {
                 cluster.startAsPeers(NODES, Integer.parseInt(arguments[0]));
                 try (var run = new FaultRun(cluster, sandbox, seed)) {
+                    run.assertQuietPhaseIsLinearizable();
                     if (faults.size() >= CACHE_FAULTS_MIN) {
                         cluster.cacheStartup(cluster.nodes().getFirst(), run::warmUp);
                     }
@@ -86,13 +88,22 @@ final class FaultRun implements AutoCloseable {
         }
     }
 
+    /** Has one client read its own writes from the followers. No fault may precede this. */
+    void assertQuietPhaseIsLinearizable() {
+        try {
+            workload.startQuiet();
+            FollowerCheck.beforeFaults(stage);
+            assertNone(finishPhase());
+        } catch (RuntimeException | Error e) {
+            describeFailure(e);
+            throw e;
+        }
+    }
+
     void assertSurvives(Iterator<Fault> faults) {
         try {
             while (faults.hasNext()) {
-                List<Violation> violations = runPhase(faults);
-                assertThat(violations.stream().limit(VIOLATIONS_SHOWN))
-                        .as("the first of %s violations", violations.size())
-                        .isEmpty();
+                assertNone(runPhase(faults, true));
                 assertThat(workload.surprises()).as("unexpected errors").isEmpty();
                 assertThat(cluster.assertEqualDigests()).isEqualTo(3 * stage.shards());
                 workload.assertLongLivedKeysExist();
@@ -101,23 +112,32 @@ final class FaultRun implements AutoCloseable {
             workload.assertFinishedPhasesUnchanged();
             assertThat(summary.late()).as("long outages despite a healthy majority").isEmpty();
         } catch (RuntimeException | Error e) {
-            stage.note("failed: " + e);
-            cluster.runningNodes().forEach(this::describe);
-            write("history.txt", workload.operations().stream().map(Operation::toString).toList());
+            describeFailure(e);
             throw e;
         } finally {
             System.out.println(summary);
         }
     }
 
-    /** Injects the next few faults, and returns the violations in the clients' history. */
+    /**
+     * Injects the next few faults, and returns the violations in the clients' history. Followers
+     * may be stale throughout.
+     */
     List<Violation> runPhase(Iterator<Fault> faults) {
+        workload.allowStaleReads();
+        return runPhase(faults, false);
+    }
+
+    private List<Violation> runPhase(Iterator<Fault> faults, boolean expectsCurrentFollowers) {
         workload.start();
         stage.awaitProgress();
         for (int i = 0; i < PHASE_FAULTS && faults.hasNext(); i++) {
             Fault fault = faults.next();
             long start = System.nanoTime();
             stage.note("fault " + summary.begin(fault) + ": " + fault);
+            if (fault != Fault.TERMINATE) {
+                workload.allowStaleReads();
+            }
             fault.inject(stage);
             long healed = System.nanoTime();
             stage.awaitProgress();
@@ -127,6 +147,9 @@ final class FaultRun implements AutoCloseable {
                 HealthCheck.afterFault(stage);
             }
             cluster.awaitSettled();
+            if (expectsCurrentFollowers) {
+                FollowerCheck.afterFault(stage);
+            }
             System.out.printf(
                     Locale.ROOT,
                     "%s%s in %.1f s\n",
@@ -137,15 +160,34 @@ final class FaultRun implements AutoCloseable {
         if (stage.isThorough()) {
             HealthCheck.awaitHealthy(stage);
         }
+        if (expectsCurrentFollowers) {
+            FollowerCheck.duringHandover(stage);
+        }
+        return finishPhase();
+    }
+
+    @Override
+    public void close() {
+        workload.close();
+    }
+
+    private List<Violation> finishPhase() {
         stage.note("end of the phase");
         List<Operation> history = workload.finish();
         summary.add(history);
         return HistoryChecker.check(history);
     }
 
-    @Override
-    public void close() {
-        workload.close();
+    private static void assertNone(List<Violation> violations) {
+        assertThat(violations.stream().limit(VIOLATIONS_SHOWN))
+                .as("the first of %s violations", violations.size())
+                .isEmpty();
+    }
+
+    private void describeFailure(Throwable failure) {
+        stage.note("failed: " + failure);
+        cluster.runningNodes().forEach(this::describe);
+        write("history.txt", workload.operations().stream().map(Operation::toString).toList());
     }
 
     private void warmUp() {

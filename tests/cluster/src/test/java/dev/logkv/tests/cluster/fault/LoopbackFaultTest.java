@@ -23,6 +23,7 @@ class LoopbackFaultTest {
         cluster.start(3, 1);
 
         try (var run = new FaultRun(cluster, null, SEED)) {
+            run.assertQuietPhaseIsLinearizable();
             run.assertSurvives(
                     List.of(
                                     Fault.SPLIT,

@@ -34,10 +34,13 @@ final class ProcessFaults {
         kill(stage, stage.cluster().runningNodes());
     }
 
+    /** The node hands its shards over, so the other nodes' reads stay current meanwhile. */
     static void terminate(Stage stage) {
         TestNode node = stage.victim();
         stage.note("SIGTERM " + node);
+        stage.workload().allowStaleReads(node);
         node.terminate();
+        stage.workload().allowStaleReads();
         stage.outlast();
         stage.restart(List.of(node));
     }

@@ -49,7 +49,12 @@ final class Summary {
 
     void add(List<Operation> history) {
         for (Operation operation : history) {
-            String name = operation.request().action().isRead() ? "reads " : "writes ";
+            String name =
+                    switch (operation.guarantee()) {
+                        case LEADER -> operation.request().action().isRead() ? "reads " : "writes ";
+                        case CURRENT -> "READONLY reads while healthy ";
+                        case POSSIBLY_STALE -> "READONLY reads during faults ";
+                    };
             name += operation.outcome().name().toLowerCase(Locale.ROOT);
             if (operation.outcome() != Outcome.ACKNOWLEDGED) {
                 String reply = operation.reply();

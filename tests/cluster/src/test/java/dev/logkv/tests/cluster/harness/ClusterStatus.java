@@ -45,6 +45,16 @@ public record ClusterStatus(String text, List<Line> lines) {
         return all("shard");
     }
 
+    /** Returns the index of the shard that has a slot. */
+    public int shardOf(int slot) {
+        List<Line> shards = shards();
+        return IntStream.range(0, shards.size())
+                .filter(i -> shards.get(i).number("first_slot") <= slot)
+                .filter(i -> shards.get(i).number("last_slot") >= slot)
+                .findAny()
+                .orElseThrow();
+    }
+
     public List<Line> copies(int shard) {
         return all("copy").stream().filter(copy -> copy.number("shard") == shard).toList();
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A node's directory and address, and the process that runs it. One thread controls it. */
 public final class TestNode {
@@ -24,6 +25,7 @@ public final class TestNode {
     private final Path log;
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<String> jvmOptions = new ArrayList<>();
+    private final List<Long> dataLossNanos = new CopyOnWriteArrayList<>();
     private volatile Process process;
     private volatile boolean isPaused;
 
@@ -164,6 +166,17 @@ public final class TestNode {
     public void wipe() {
         kill();
         Directories.delete(directory());
+        noteDataLoss();
+    }
+
+    /** Records that the test has deleted, set back or corrupted data of this stopped node. */
+    public void noteDataLoss() {
+        dataLossNanos.add(System.nanoTime());
+    }
+
+    /** Returns the number of data losses before a {@link System#nanoTime}. Thread-safe. */
+    public long dataLossesBefore(long nanos) {
+        return dataLossNanos.stream().filter(loss -> nanos - loss > 0).count();
     }
 
     /** Sets the node's clock ahead of the real one, within moments and for all later starts. */

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Checks that a history is linearizable, key by key, and that its transactions are atomic. */
+/**
+ * Checks that a history is linearizable, key by key, and that its transactions are atomic. Reads of
+ * lists may have a weaker {@link Guarantee}.
+ */
 public final class HistoryChecker {
     private HistoryChecker() {}
 

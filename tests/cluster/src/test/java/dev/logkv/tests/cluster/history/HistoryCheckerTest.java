@@ -1,5 +1,7 @@
 package dev.logkv.tests.cluster.history;
 
+import static dev.logkv.tests.cluster.history.Guarantee.CURRENT;
+import static dev.logkv.tests.cluster.history.Guarantee.POSSIBLY_STALE;
 import static dev.logkv.tests.cluster.history.Outcome.ACKNOWLEDGED;
 import static dev.logkv.tests.cluster.history.Outcome.REFUSED;
 import static dev.logkv.tests.cluster.history.Outcome.UNKNOWN;
@@ -13,6 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Gives the checker small histories, each with one anomaly or none. Times are in seconds. */
 class HistoryCheckerTest {
+    private static final String LEADER = "leader";
+
     private final List<Operation> history = new ArrayList<>();
 
     @Test
@@ -92,6 +96,72 @@ class HistoryCheckerTest {
         acknowledged(5, 6, "READ_LIST l", "[b]");
 
         assertThat(violations()).containsExactly(Kind.DIVERGED);
+    }
+
+    @Test
+    void followerRead_missesAnAcknowledgedValue_isAcceptedOnlyDuringAFault() {
+        acknowledged(1, 4, "APPEND l a", ":1");
+        readOnly(2, 3, "f", CURRENT, "[]");
+        readOnly(5, 6, "f", POSSIBLY_STALE, "[]");
+        acknowledged(9, 10, "READ_LIST l", "[a]");
+        assertThat(violations()).isEmpty();
+
+        readOnly(7, 8, "f", CURRENT, "[]");
+        assertThat(violations()).containsExactly(Kind.STALE_FOLLOWER_READ);
+    }
+
+    @Test
+    void read_missesAValueThatAFollowerReturned_isStale() {
+        add(1, 2, "APPEND l a", UNKNOWN, "");
+        readOnly(3, 4, "f", POSSIBLY_STALE, "[a]");
+        readOnly(5, 6, "g", CURRENT, "[]");
+        acknowledged(7, 8, "READ_LIST l", "[]");
+        acknowledged(9, 10, "READ_LIST l", "[a]");
+
+        assertThat(violations()).containsExactly(Kind.STALE_FOLLOWER_READ, Kind.STALE_READ);
+    }
+
+    @Test
+    void staleRead_olderThanAnEarlierRead_isAcceptedOnlyOnAnotherNode() {
+        acknowledged(1, 2, "APPEND l a", ":1");
+        readOnly(3, 5, "f", CURRENT, "[a]");
+        readOnly(4, 6, "f", POSSIBLY_STALE, "[]");
+        readOnly(6, 7, "g", POSSIBLY_STALE, "[]");
+        acknowledged(9, 10, "READ_LIST l", "[a]");
+        assertThat(violations()).isEmpty();
+
+        readOnly(7, 8, "f", POSSIBLY_STALE, "[]");
+        assertThat(violations()).containsExactly(Kind.NOT_MONOTONIC);
+    }
+
+    @Test
+    void staleRead_missesAWriteThatItsNodeAcknowledged_isNotMonotonic() {
+        acknowledged(1, 2, "APPEND l a", ":1");
+        readOnly(3, 4, LEADER, POSSIBLY_STALE, "[]");
+        acknowledged(5, 6, "READ_LIST l", "[a]");
+
+        assertThat(violations()).containsExactly(Kind.NOT_MONOTONIC);
+    }
+
+    @Test
+    void staleRead_returnsAStateThatWasNeverCommitted_hasDiverged() {
+        acknowledged(1, 2, "APPEND l a", ":1");
+        acknowledged(3, 4, "APPEND l b", ":2");
+        add(3, 4, "APPEND l lost", UNKNOWN, "");
+        readOnly(5, 6, "f", POSSIBLY_STALE, "[a, lost]");
+        readOnly(5, 6, "g", POSSIBLY_STALE, "[b]");
+        acknowledged(7, 8, "READ_LIST l", "[a, b]");
+
+        assertThat(violations()).containsExactly(Kind.DIVERGED, Kind.DIVERGED);
+    }
+
+    @Test
+    void staleRead_returnsAValueBeforeItIsWritten_isReordered() {
+        readOnly(1, 2, "f", POSSIBLY_STALE, "[a]");
+        acknowledged(3, 4, "APPEND l a", ":1");
+        acknowledged(5, 6, "READ_LIST l", "[a]");
+
+        assertThat(violations()).containsExactly(Kind.REORDERED);
     }
 
     @Test
@@ -180,13 +250,28 @@ class HistoryCheckerTest {
         add(start, end, request, ACKNOWLEDGED, reply);
     }
 
+    /** Adds a read of the list {@code l} after {@code READONLY}. */
+    private void readOnly(
+            double start, double end, String node, Guarantee guarantee, String reply) {
+        history.add(
+                new Operation(
+                        Request.read(Action.READ_LIST, "l"),
+                        node,
+                        guarantee,
+                        ACKNOWLEDGED,
+                        reply,
+                        (long) (start * 1e9),
+                        (long) (end * 1e9)));
+    }
+
     /** The request is an action, a key, and optionally a value and what is expected. */
     private void add(double start, double end, String request, Outcome outcome, String reply) {
         String[] words = (request + "  ").split(" ", -1);
         history.add(
                 new Operation(
                         new Request(Action.valueOf(words[0]), words[1], words[2], words[3]),
-                        "node",
+                        LEADER,
+                        Guarantee.LEADER,
                         outcome,
                         reply,
                         (long) (start * 1e9),

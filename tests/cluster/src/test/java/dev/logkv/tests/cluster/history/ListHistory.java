@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * The history of an append-only list with unique values. It needs no search: the final list is the
  * only possible order of the appends, and a read's length is its place among them. The history is
  * linearizable exactly if that order explains every reply and agrees with real time.
+ *
+ * <p>A read that may be stale must follow only the earlier operations of its own node. What it
+ * returns is committed, so all later linearizable operations must follow it.
  */
 final class ListHistory {
     private final List<Operation> operations;
@@ -89,7 +92,7 @@ final class ListHistory {
         return null;
     }
 
-    /** Finds the operations that are ordered before one that had ended before they started. */
+    /** Finds the operations that are ordered before one that they must follow. */
     private List<Violation> realTimeViolations() {
         List<Operation> applied = operations.stream().filter(op -> rank(op) >= 0).toList();
         var byEnd =
@@ -98,20 +101,35 @@ final class ListHistory {
                         .sorted(Comparator.comparingLong(Operation::endNanos))
                         .collect(Collectors.toCollection(ArrayDeque::new));
         var violations = new ArrayList<Violation>();
+        var latestByNode = new HashMap<String, Operation>();
         Operation latest = null;
         for (Operation operation : applied) {
             while (!byEnd.isEmpty() && byEnd.peek().precedes(operation)) {
                 Operation ended = byEnd.remove();
-                latest = latest == null || rank(ended) > rank(latest) ? ended : latest;
+                latest = latest == null ? ended : later(latest, ended);
+                latestByNode.merge(ended.node(), ended, this::later);
             }
-            if (latest != null && rank(latest) > rank(operation)) {
-                boolean isRead = operation.request().action().isRead();
-                violations.add(
-                        new Violation(
-                                isRead ? Kind.STALE_READ : Kind.REORDERED, latest, operation));
+            Operation bound =
+                    operation.guarantee() == Guarantee.POSSIBLY_STALE
+                            ? latestByNode.get(operation.node())
+                            : latest;
+            if (bound != null && rank(bound) > rank(operation)) {
+                violations.add(new Violation(kindIfTooEarly(operation), bound, operation));
             }
         }
         return violations;
+    }
+
+    private Operation later(Operation first, Operation second) {
+        return rank(second) > rank(first) ? second : first;
+    }
+
+    private static Kind kindIfTooEarly(Operation operation) {
+        return switch (operation.guarantee()) {
+            case LEADER -> operation.request().action().isRead() ? Kind.STALE_READ : Kind.REORDERED;
+            case CURRENT -> Kind.STALE_FOLLOWER_READ;
+            case POSSIBLY_STALE -> Kind.NOT_MONOTONIC;
+        };
     }
 
     /** Returns the place in the sequential order; negative for an append without effect. */

@@ -65,6 +65,7 @@ final class ShortHistory {
                         new Operation(
                                 Request.write(Action.EXPIRE, request.key(), request.value()),
                                 operation.node(),
+                                operation.guarantee(),
                                 operation.outcome(),
                                 "+OK",
                                 operation.startNanos(),

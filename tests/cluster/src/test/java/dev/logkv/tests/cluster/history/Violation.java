@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Something that a linearizable store cannot do.
+ * Something that breaks the {@link Guarantee} of an operation.
  *
  * @param evidence the operations that show it
  */
@@ -38,6 +38,10 @@ public record Violation(Kind kind, List<Operation> evidence) {
         DIVERGED,
         /** A read lacks a value that was acknowledged or read before it started. */
         STALE_READ,
+        /** A stale read after {@code READONLY}, although the cluster was healthy. */
+        STALE_FOLLOWER_READ,
+        /** A read that may be stale lacks a value that its node had acknowledged or returned. */
+        NOT_MONOTONIC,
         /** An append was placed before something that had ended before it started. */
         REORDERED,
         /** The operations on a register or queue have no valid sequential order. */

@@ -28,6 +28,9 @@ class UpgradeTest {
     /** The rounds of acknowledged writes that each combination of releases must serve. */
     private static final int ROUNDS = Effort.of(4, 20);
 
+    /** The reads from each follower at the end of a phase. */
+    private static final int QUIET_READS = 10;
+
     private final Release release = new Release();
 
     @RegisterExtension final TestCluster cluster = new TestCluster(release::newHost);
@@ -183,7 +186,10 @@ class UpgradeTest {
         awaitService();
     }
 
-    /** Waits as an operator would before the next node, and then for acknowledged writes. */
+    /**
+     * Waits as an operator would before the next node, and then for acknowledged writes and for
+     * followers that serve reads.
+     */
     private void awaitService() {
         cluster.awaitSettled();
         for (TestNode node : cluster.nodes()) {
@@ -193,6 +199,12 @@ class UpgradeTest {
             }
         }
         awaitWrites();
+        workload.quietly(() -> workload.awaitFollowers(UpgradeTest::canBeCurrent));
+    }
+
+    /** An earlier release may neither ask for a read index nor answer such a request. */
+    private static boolean canBeCurrent(TestNode follower, TestNode leader) {
+        return Release.isUpgraded(follower) && Release.isUpgraded(leader);
     }
 
     private void awaitWrites() {
@@ -204,7 +216,12 @@ class UpgradeTest {
 
     /** Checks the history since the last check, the keys of earlier ones, and the digests. */
     private void check(String phase) {
+        if (cluster.nodes().stream().allMatch(Release::isUpgraded)) {
+            workload.expectCurrentFollowers();
+        }
+        workload.quietly(() -> workload.readOwnWrites(QUIET_READS));
         List<Operation> history = workload.finish();
+        workload.allowStaleReads();
         assertThat(HistoryChecker.check(history)).as(phase).isEmpty();
         assertThat(workload.surprises()).as(phase).isEmpty();
         workload.assertFinishedPhasesUnchanged();

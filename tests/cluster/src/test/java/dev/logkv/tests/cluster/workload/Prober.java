@@ -16,22 +16,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Reads the current lists from one node, whether it leads or not, without waiting for replies. A
  * paused or isolated leader thus gets reads that started after its successor's writes, which
- * ordinary clients do not send because they are waiting or have left. Not thread-safe.
+ * ordinary clients do not send because they are waiting or have left. After {@code READONLY},
+ * followers answer too. Not thread-safe.
  */
 final class Prober implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final TestNode node;
     private final Recorder recorder;
+    private final boolean isReadOnly;
     private final Queue<Sent> unanswered = new ConcurrentLinkedQueue<>();
     private CompletableFuture<Connection> connection;
     private Thread receiver;
 
     private record Sent(Request request, long startNanos) {}
 
-    Prober(TestNode node, Recorder recorder) {
+    Prober(TestNode node, Recorder recorder, boolean isReadOnly) {
         this.node = node;
         this.recorder = recorder;
+        this.isReadOnly = isReadOnly;
     }
 
     /** Sends a read, or connects in the background. */
@@ -61,11 +64,18 @@ final class Prober implements AutoCloseable {
 
     private void receive() {
         try (Connection opened = node.connect(TIMEOUT)) {
+            if (isReadOnly && opened.call("READONLY").isError()) {
+                return;
+            }
             connection.complete(opened);
             while (true) {
                 Reply reply = opened.receive();
                 Sent sent = unanswered.remove();
-                recorder.record(sent.request(), node, sent.startNanos(), reply);
+                if (isReadOnly) {
+                    recorder.recordReadOnly(sent.request(), node, sent.startNanos(), reply);
+                } else {
+                    recorder.record(sent.request(), node, sent.startNanos(), reply);
+                }
             }
         } catch (UncheckedIOException e) {
             // The node is down, or the prober is closed. A read without a reply proves nothing.

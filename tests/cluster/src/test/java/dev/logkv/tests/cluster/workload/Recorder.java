@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.workload;
 
 import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestNode;
+import dev.logkv.tests.cluster.history.Guarantee;
 import dev.logkv.tests.cluster.history.Operation;
 import dev.logkv.tests.cluster.history.Outcome;
 import dev.logkv.tests.cluster.history.Request;
@@ -11,6 +12,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies replies and collects them as a history. Thread-safe. */
 final class Recorder {
@@ -23,6 +25,9 @@ final class Recorder {
     private final Queue<Operation> surprises = new ConcurrentLinkedQueue<>();
     private final Map<String, Long> lastWriteByTag = new ConcurrentHashMap<>();
 
+    /** For each node whose reads must be current, the time from which they must. */
+    private final Map<TestNode, Long> currentSince = new ConcurrentHashMap<>();
+
     long now() {
         return System.nanoTime() - originNanos;
     }
@@ -32,12 +37,45 @@ final class Recorder {
      *
      * @param reply null if the connection broke or timed out
      */
-    Operation record(Request request, TestNode node, long startNanos, Reply reply) {
+    Operation record(Request request, TestNode node, long startNanos, @Nullable Reply reply) {
+        return record(request, node, Guarantee.LEADER, startNanos, reply);
+    }
+
+    /**
+     * Records a read after {@code READONLY} that has just ended. It may be stale unless the node
+     * was expected to be current from its start to its end.
+     */
+    void recordReadOnly(Request read, TestNode node, long startNanos, Reply reply) {
+        boolean isCurrent = startNanos > currentSince.getOrDefault(node, Long.MAX_VALUE);
+        record(
+                read,
+                node,
+                isCurrent ? Guarantee.CURRENT : Guarantee.POSSIBLY_STALE,
+                startNanos,
+                reply);
+    }
+
+    void expectCurrent(TestNode node) {
+        currentSince.putIfAbsent(node, now());
+    }
+
+    void allowStale(TestNode node) {
+        currentSince.remove(node);
+    }
+
+    private Operation record(
+            Request request,
+            TestNode node,
+            Guarantee guarantee,
+            long startNanos,
+            @Nullable Reply reply) {
+        long losses = node.dataLossesBefore(originNanos + startNanos);
         Outcome outcome = outcomeOf(request, reply);
         var operation =
                 new Operation(
                         request,
-                        node.toString(),
+                        losses == 0 ? node.toString() : node + " after data loss " + losses,
+                        guarantee,
                         outcome,
                         reply == null ? "(no reply)" : reply.toString(),
                         startNanos,

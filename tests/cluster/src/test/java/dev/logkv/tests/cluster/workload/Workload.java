@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.BiPredicate;
 
 /**
  * Runs clients on all shards in phases. Each phase has its own keys, and ends with a read of every
@@ -56,13 +56,17 @@ public final class Workload implements AutoCloseable {
     /** The final replies of the phases so far, for the keys that cannot change any more. */
     private final Map<Request, String> finalReplies = new LinkedHashMap<>();
 
+    private final FollowerClient followerClient;
+
     private volatile boolean isRunning;
+    private volatile boolean isQuiet;
     private volatile TestNode avoided;
 
     /** Takes a cluster that is running. */
     public Workload(TestCluster cluster, long seed) {
         this.cluster = cluster;
         seeds = new Random(seed);
+        followerClient = new FollowerClient(cluster, recorder, this::nextValue);
         slots().forEach(this::cover);
     }
 
@@ -77,15 +81,64 @@ public final class Workload implements AutoCloseable {
 
     /** Starts a phase. */
     public void start() {
-        recorder.clear();
-        shards.forEach(ShardKeys::replaceAll);
+        startQuiet();
         isRunning = true;
         for (int i = 0; i < CLIENTS; i++) {
             var random = new Random(seeds.nextLong());
             Duration timeout = i % 2 == 0 ? PATIENT : IMPATIENT;
             spawn(() -> runClient(random, timeout));
         }
-        spawn(this::runProbers);
+        spawn(() -> runProbers(false));
+        spawn(() -> runProbers(true));
+    }
+
+    /** Starts a phase without clients, which has only the operations of {@link #readOwnWrites}. */
+    public void startQuiet() {
+        recorder.clear();
+        shards.forEach(ShardKeys::replaceAll);
+    }
+
+    /**
+     * Runs a task while the clients start no request. Load hides a follower's lag, since each
+     * request tells the followers about the commits before it.
+     */
+    public void quietly(Runnable task) {
+        isQuiet = true;
+        try {
+            task.run();
+        } finally {
+            isQuiet = false;
+        }
+    }
+
+    /** For each follower of each shard, writes and at once reads there, this many times. */
+    public void readOwnWrites(int count) {
+        shards.forEach(keys -> followerClient.readOwnWrites(keys, count));
+    }
+
+    /**
+     * Waits until each follower answers several reads in a row, each directly after a write. If it
+     * can be current, it must return those writes. Otherwise it must answer without a wait.
+     *
+     * @param canBeCurrent takes a follower and its leader
+     */
+    public void awaitFollowers(BiPredicate<TestNode, TestNode> canBeCurrent) {
+        shards.forEach(keys -> followerClient.awaitFollowers(keys, canBeCurrent));
+    }
+
+    /** Requires later reads after {@code READONLY} to be linearizable. At first, none must be. */
+    public void expectCurrentFollowers() {
+        cluster.nodes().forEach(recorder::expectCurrent);
+    }
+
+    /** Ends {@link #expectCurrentFollowers}, also for the reads in progress. */
+    public void allowStaleReads() {
+        cluster.nodes().forEach(this::allowStaleReads);
+    }
+
+    /** Like {@link #allowStaleReads()}, for one node. */
+    public void allowStaleReads(TestNode node) {
+        recorder.allowStale(node);
     }
 
     /**
@@ -219,22 +272,27 @@ public final class Workload implements AutoCloseable {
                         task, runnable -> Thread.ofPlatform().daemon().start(runnable)));
     }
 
+    private String nextValue() {
+        return "v" + lastValue.incrementAndGet();
+    }
+
     private void runClient(Random random, Duration timeout) {
-        Supplier<String> values = () -> "v" + lastValue.incrementAndGet();
-        try (var client = new Client(cluster, recorder, random, values, timeout)) {
+        try (var client = new Client(cluster, recorder, random, this::nextValue, timeout)) {
             while (isRunning) {
                 long start = System.nanoTime();
-                client.step(shards.get(random.nextInt(shards.size())), avoided);
+                if (!isQuiet) {
+                    client.step(shards.get(random.nextInt(shards.size())), avoided);
+                }
                 Await.idle(random.nextLong(IDLE_NANOS_MAX), start);
             }
         }
     }
 
-    private void runProbers() {
+    private void runProbers(boolean isReadOnly) {
         var probers = new HashMap<TestNode, Prober>();
         for (int i = 0; isRunning; i++) {
-            for (TestNode node : cluster.nodes()) {
-                probers.computeIfAbsent(node, _ -> new Prober(node, recorder))
+            for (TestNode node : isQuiet ? List.<TestNode>of() : cluster.nodes()) {
+                probers.computeIfAbsent(node, _ -> new Prober(node, recorder, isReadOnly))
                         .probe(shards.get(i % shards.size()));
             }
             LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
