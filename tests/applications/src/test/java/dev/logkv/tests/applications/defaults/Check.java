@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * The script that every client runs: operations that can give a wrong result without an error. Each
- * check starts without keys, and calls {@code catchUp} between its writes and its reads.
+ * check starts without keys, and calls {@code catchUp} between its writes and its reads. That does
+ * nothing on LogKV; only the replicas of Redis may lag.
  */
 enum Check {
     GET_AFTER_SET {
@@ -29,6 +30,22 @@ enum Check {
                 }
             }
             assertThat(client.get("missing")).isNull();
+        }
+    },
+
+    /**
+     * A lagging replica often has a write by chance, so this reads many times. It never calls
+     * {@code catchUp}, and so does not run on Redis with replicas.
+     */
+    MANY_GETS_AFTER_SETS {
+        @Override
+        void run(Client client, Runnable catchUp) {
+            for (String value : numbered("version", 100)) {
+                for (String key : inEveryShard("cart")) {
+                    client.set(key, value);
+                    assertThat(client.get(key)).as(key).isEqualTo(value);
+                }
+            }
         }
     },
 

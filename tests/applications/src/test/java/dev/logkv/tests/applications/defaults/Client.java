@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * A subscription lasts until the client is closed, and may take effect after the call has returned.
  */
 interface Client extends AutoCloseable {
-    /** Returns whether its reads may lag behind its writes, by its own choice. */
+    /** Returns whether it reads from replicas, by its own choice. */
     default boolean readsFromReplicas() {
         return false;
     }

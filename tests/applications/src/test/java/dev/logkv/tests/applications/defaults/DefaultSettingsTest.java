@@ -20,7 +20,7 @@ import org.junit.jupiter.api.function.Executable;
 class DefaultSettingsTest {
     /** The checks in which a client may turn to a follower, or wait for one. */
     private static final List<Check> ON_FOLLOWERS =
-            List.of(Check.ALL_KEYS, Check.LOCK, Check.SUBSCRIBE);
+            List.of(Check.MANY_GETS_AFTER_SETS, Check.ALL_KEYS, Check.LOCK, Check.SUBSCRIBE);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -74,6 +74,10 @@ class DefaultSettingsTest {
             List<Check> checks =
                     script.stream()
                             .filter(check -> library.supports(check, deployment.topology()))
+                            .filter(
+                                    check ->
+                                            check != Check.MANY_GETS_AFTER_SETS
+                                                    || deployment.awaitReplicas() == null)
                             .filter(check -> Effort.selects(library + "/" + check))
                             .toList();
             if (!checks.isEmpty()) {
@@ -94,7 +98,8 @@ class DefaultSettingsTest {
     private static void run(Check check, Client client, Deployment deployment) {
         try {
             deployment.flushAll();
-            check.run(client, client.readsFromReplicas() ? deployment.awaitReplicas() : () -> {});
+            Runnable catchUp = client.readsFromReplicas() ? deployment.awaitReplicas() : null;
+            check.run(client, catchUp == null ? () -> {} : catchUp);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(check + ": " + e, e);
         }

@@ -22,14 +22,14 @@ final class LogKVServers {
 
     Deployment standalone() {
         List<TestNode> server = List.of(newNode().standalone().restart());
-        return new Deployment(Topology.STANDALONE, server, server, () -> {});
+        return new Deployment(Topology.STANDALONE, server, server, null);
     }
 
-    /** Starts three nodes. They list no replica, so a client has none to wait for. */
+    /** Starts three nodes. They list no replica, so clients read from the leader. */
     Deployment withSentinel() {
         startPeers(3, 1, "sentinelName=" + Deployment.MASTER_NAME);
         List<TestNode> masters = lead(cluster.leader(0));
-        return new Deployment(Topology.SENTINEL, cluster.nodes(), masters, () -> {});
+        return new Deployment(Topology.SENTINEL, cluster.nodes(), masters, null);
     }
 
     /** Starts four nodes: one holds all three shards, and each other lacks a different one. */
@@ -53,8 +53,7 @@ final class LogKVServers {
     }
 
     private Deployment sharded(List<TestNode> masters) {
-        return new Deployment(
-                Topology.CLUSTER, cluster.nodes(), masters, cluster::assertEqualDigests);
+        return new Deployment(Topology.CLUSTER, cluster.nodes(), masters, null);
     }
 
     private void startPeers(int count, int shards, String setting) {

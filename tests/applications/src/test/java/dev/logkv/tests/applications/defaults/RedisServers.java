@@ -41,7 +41,7 @@ final class RedisServers implements AutoCloseable {
 
     Deployment standalone() {
         List<TestNode> server = List.of(start(cluster.newNode(), SERVER));
-        return new Deployment(Topology.STANDALONE, server, server, () -> {});
+        return new Deployment(Topology.STANDALONE, server, server, null);
     }
 
     /** Starts a master, two replicas and three sentinels. */
