@@ -6,6 +6,7 @@ import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
+import dev.logkv.cluster.placement.Reports;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * In the second, it refuses the only eligible candidate, of whose membership it has not heard. Only
  * a leader could send it that entry, so it takes a snapshot from another replica instead, which
  * carries the configuration. So does a founding voter whose log is still empty, since a candidate
- * with committed entries ignores its vote.
+ * with committed entries ignores its vote, but only if the other voters are no majority.
  */
 final class Stalemate {
     /** Longer than an ordinary election. */
@@ -41,7 +42,9 @@ final class Stalemate {
      * that, because it refuses a candidate of whose membership it has not heard.
      */
     boolean step() {
-        if (view.reports().leader(replica.shard()) != null) {
+        boolean isEmpty = replica.group().lastIndex() < 0;
+        if (view.reports().leader(replica.shard()) != null
+                || (isEmpty && canElectWithout(view.id(), replica.shard(), view.reports()))) {
             ledNanos = clock.nanos();
         }
         if (clock.nanos() - ledNanos < PATIENCE_NANOS) {
@@ -57,14 +60,32 @@ final class Stalemate {
                     || !copy.configuration().voters().containsAll(List.of(id, view.id()))) {
                 continue;
             }
-            if (own.voters().contains(id)
-                    && (copy.applied() < 0 || replica.replicaStore().applied().index() >= 0)) {
+            if (own.voters().contains(id) && (copy.applied() < 0 || !isEmpty)) {
                 startVoting(id);
             } else if (copy.applied() > replica.replicaStore().applied().index()) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns whether each replica with committed entries has a majority without an empty one. */
+    static boolean canElectWithout(String empty, int shard, Reports reports) {
+        return reports.copies(shard).stream()
+                .filter(copy -> copy.applied() >= 0)
+                .map(copy -> copy.configuration().voters())
+                .allMatch(
+                        voters ->
+                                voters.isEmpty()
+                                        || voters.stream()
+                                                        .filter(id -> !id.equals(empty))
+                                                        .map(id -> reports.copy(id, shard))
+                                                        .filter(
+                                                                copy ->
+                                                                        copy != null
+                                                                                && copy.isRunning())
+                                                        .count()
+                                                > voters.size() / 2);
     }
 
     private void startVoting(String voter) {
