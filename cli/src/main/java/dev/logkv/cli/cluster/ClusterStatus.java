@@ -4,6 +4,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.health.Diagnosis;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
@@ -135,7 +136,8 @@ public record ClusterStatus(
                 line.number("bytes"),
                 line.number("snapshot_bytes"),
                 line.text("current", line.text("role").matches("leader|follower") ? "1" : "0")
-                        .equals("1"));
+                        .equals("1"),
+                BackupState.of(line.text("backup", "")));
     }
 
     /** A word, followed by {@code key=value} fields. */

@@ -17,6 +17,7 @@ import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.SnapshotSource;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeSettings;
 import dev.logkv.server.spi.Replica;
@@ -37,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +160,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
                         0,
                         CHORES_MILLIS,
                         TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void reportBackups(IntFunction<BackupState> states) {
+        reporter.backups = states;
     }
 
     @Override

@@ -7,9 +7,11 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.replica.LocalShard;
 import dev.logkv.cluster.replica.ShardReplica;
+import dev.logkv.server.spi.BackupState;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +24,7 @@ final class Reporter {
     private final String zone;
     private final long run = new SecureRandom().nextLong();
     private final AtomicLong serial = new AtomicLong();
+    volatile IntFunction<BackupState> backups = _ -> BackupState.OFF;
 
     Reporter(ClusterView view, LocalShards shards, DiskProbe disk, NodeClock clock, String zone) {
         this.view = view;
@@ -72,6 +75,9 @@ final class Reporter {
                                 replica ->
                                         Stream.ofNullable(
                                                 replica.splitting().report(view.placement())))
-                        .toList());
+                        .toList(),
+                running.stream()
+                        .map(ShardReplica::shard)
+                        .collect(Collectors.toMap(shard -> shard, backups::apply)));
     }
 }

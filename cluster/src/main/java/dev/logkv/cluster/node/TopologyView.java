@@ -5,6 +5,7 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.placement.Reports;
 import dev.logkv.cluster.replica.ShardReplica;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.util.ArrayList;
@@ -73,7 +74,8 @@ final class TopologyView {
                 old.lag(),
                 old.bytes(),
                 old.snapshotBytes(),
-                false);
+                false,
+                old.backup());
     }
 
     private Topology.Member member(Placement.Member member) {
@@ -184,7 +186,12 @@ final class TopologyView {
                                     : best.lags().getOrDefault(id, estimate),
                             last == null ? 0 : last.bytes(),
                             copy == null ? 0 : copy.snapshotBytes(),
-                            view.tracker().isCurrent(id, shard)));
+                            view.tracker().isCurrent(id, shard),
+                            report == null
+                                    ? BackupState.UNKNOWN
+                                    : report.details()
+                                            .backups()
+                                            .getOrDefault(shard, BackupState.UNKNOWN)));
         }
         return List.copyOf(copies);
     }

@@ -3,10 +3,12 @@ package dev.logkv.cluster.placement;
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.ShardId;
+import dev.logkv.server.spi.BackupState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,7 @@ public record Report(
      * @param leaderless the shards whose replica runs, but knows no leader
      * @param logStarts by shard, the first index of its Raft log
      * @param splits its replicas that are part of an unfinished split
+     * @param backups by shard; empty in the reports of a release that lacks this field
      */
     public record Details(
             String zone,
@@ -69,9 +72,10 @@ public record Report(
             List<String> unreached,
             List<Integer> leaderless,
             Map<Integer, Long> logStarts,
-            List<Split> splits) {
+            List<Split> splits,
+            Map<Integer, BackupState> backups) {
         static final Details NONE =
-                new Details("", false, 0, List.of(), List.of(), Map.of(), List.of());
+                new Details("", false, 0, List.of(), List.of(), Map.of(), List.of(), Map.of());
 
         public Encoder writeTo(Encoder out) {
             return out.putString(zone)
@@ -88,7 +92,12 @@ public record Report(
                                     out.putInt(split.shard)
                                             .putInt(split.generation)
                                             .putInt(split.lastSlot)
-                                            .putLong(split.progress));
+                                            .putLong(split.progress))
+                    .putAll(
+                            new TreeMap<>(backups).entrySet(),
+                            backup ->
+                                    out.putInt(backup.getKey())
+                                            .putString(backup.getValue().name()));
         }
     }
 
@@ -169,17 +178,17 @@ public record Report(
                         in.getLong(),
                         in.getAll(in::getString),
                         in.getAll(in::getInt),
-                        in.getAll(() -> Map.entry(in.getInt(), in.getLong())).stream()
-                                .collect(
-                                        Collectors.toUnmodifiableMap(
-                                                Map.Entry::getKey, Map.Entry::getValue)),
+                        byShard(in, in::getLong),
                         in.getAll(
                                 () ->
                                         new Split(
                                                 in.getInt(),
                                                 in.getInt(),
                                                 in.getInt(),
-                                                in.getLong())));
+                                                in.getLong())),
+                        in.hasMore()
+                                ? byShard(in, () -> BackupState.of(in.getString()))
+                                : Map.of());
         return new Report(
                 id,
                 run,
@@ -191,6 +200,11 @@ public record Report(
                 mayLead,
                 copies,
                 read);
+    }
+
+    private static <T> Map<Integer, T> byShard(Decoder in, Supplier<T> reader) {
+        return in.getAll(() -> Map.entry(in.getInt(), reader.get())).stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** Writes all but the details. */

@@ -19,6 +19,7 @@ import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.replica.Applied;
 import dev.logkv.cluster.replica.Entry;
 import dev.logkv.cluster.replica.ReplicaStore;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
@@ -248,16 +249,32 @@ class FormatTest {
                         List.of("b"),
                         List.of(4),
                         Map.of(5, 6L),
-                        List.of(new Report.Split(7, 8, 9, 10)));
+                        List.of(new Report.Split(7, 8, 9, 10)),
+                        Map.of(11, BackupState.OFF));
         var plain = new Report("a", 8, 9, 2, 10, 11, 12, true, List.of());
-        assertRecord(
-                details,
-                each -> each.writeTo(new Encoder()).toBytes(),
-                bytes -> plain.withDetailsFrom(new Decoder(bytes, "a report")).details(),
+        String released =
                 """
                 01 00000001 7a 01 0000000000000003 00000001 00000001 62 00000001 00000004
                 00000001 00000005 0000000000000006 00000001 00000007 00000008 00000009 000000000000000a
-                """);
+                """;
+        Function<byte[], Report.Details> decoder =
+                bytes -> plain.withDetailsFrom(new Decoder(bytes, "a report")).details();
+        assertRecord(
+                details,
+                each -> each.writeTo(new Encoder()).toBytes(),
+                decoder,
+                released + "00000001 0000000b 00000003 4f4646");
+        assertThat(decoder.apply(hex(released)))
+                .usingRecursiveComparison()
+                .ignoringFields("backups")
+                .isEqualTo(details);
+        assertThat(decoder.apply(hex(released)).backups()).isEmpty();
+        assertThat(decoder.apply(hex(released + "00000001 0000000b 00000001 58")).backups())
+                .isEqualTo(Map.of(11, BackupState.UNKNOWN));
+        assertThat(BackupState.values())
+                .extracting(BackupState::name)
+                .containsExactly(
+                        "UNKNOWN", "OFF", "UNABLE", "WAITING", "STANDBY", "BEHIND", "ACTIVE");
         assertThat(plain.withDetailsFrom(new Decoder(hex("01"), "an old report"))).isEqualTo(plain);
         assertRecord(
                 new Hello(

@@ -73,7 +73,14 @@ class LostMajorityTest {
         var copy = new Report.Copy(0, true, false, 1, 7, configuration, Map.of(), 0, 0);
         var details =
                 new Report.Details(
-                        "", false, fsyncMillis, List.of(), List.of(0), Map.of(), List.of());
+                        "",
+                        false,
+                        fsyncMillis,
+                        List.of(),
+                        List.of(0),
+                        Map.of(),
+                        List.of(),
+                        Map.of());
         reports.add(new Report(id, 0, 1, 2, 1, 0, 0, true, List.of(copy), details));
     }
 }

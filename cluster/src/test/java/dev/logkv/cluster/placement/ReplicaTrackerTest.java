@@ -181,13 +181,21 @@ class ReplicaTrackerTest {
                 "leader",
                 0,
                 leaderIndex,
-                new Report.Details("", false, 0, unreached, List.of(), Map.of(), List.of()));
+                new Report.Details(
+                        "", false, 0, unreached, List.of(), Map.of(), List.of(), Map.of()));
         report(
                 "follower",
                 run,
                 followerIndex,
                 new Report.Details(
-                        "", false, fsyncMillis, List.of(), leaderless, Map.of(), List.of()));
+                        "",
+                        false,
+                        fsyncMillis,
+                        List.of(),
+                        leaderless,
+                        Map.of(),
+                        List.of(),
+                        Map.of()));
         view.tracker().update(placement);
     }
 

@@ -1,12 +1,12 @@
 package dev.logkv.server.control;
 
 import dev.logkv.ContinuousBackup;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a replica's backup what the topology says about its shard. The replica that backs a shard
- * up keeps that duty, because any other would have to upload its own files. Only if it has been
- * behind for about as long as such an upload takes does the leader replace it. Thread-safe.
+ * up keeps that duty, because any other would have to upload its own files. It is replaced if it
+ * declines, or has been down or failing for about as long as such an upload takes. The repository
+ * fences writers off, so replicas that disagree about the successor do no harm. Thread-safe.
  */
 final class BackupDuty implements ContinuousBackup.Replica {
     private static final long UPLOAD_BYTES_PER_SECOND = 10 << 20;
@@ -36,10 +37,11 @@ final class BackupDuty implements ContinuousBackup.Replica {
     private final LongSupplier nanos;
     private final long createdNanos;
 
-    /**
-     * For each node with a replica, how long that has not been current although there was a leader.
-     */
-    private final Map<UUID, Long> behindNanos = new HashMap<>();
+    /** How long no replica has worked on the backup although there was a leader. */
+    private long idleNanos;
+
+    /** How long the writer has been reporting that it does not continue. */
+    private long declinedNanos;
 
     private Topology topology;
     private long observedNanos;
@@ -77,31 +79,27 @@ final class BackupDuty implements ContinuousBackup.Replica {
         long now = nanos.getAsLong();
         long step = shard().leader() == null ? 0 : Math.min(now - observedNanos, STEP_NANOS_MAX);
         observedNanos = now;
-        Map<UUID, Long> before = Map.copyOf(behindNanos);
-        behindNanos.clear();
-        for (Topology.Copy copy : shard().copies()) {
-            UUID node = idOf(copy.member());
-            behindNanos.put(node, copy.isCurrent() ? 0 : before.getOrDefault(node, 0L) + step);
-            if (copy.isCurrent() && copy.member().equals(current.self())) {
-                lapses +=
-                        currentNanos != null && now - currentNanos > STALENESS_MAX.toNanos()
-                                ? 1
-                                : 0;
-                currentNanos = now;
-            }
+        boolean isIdle = shard().copies().stream().noneMatch(this::works);
+        idleNanos = isIdle ? idleNanos + step : 0;
+        declinedNanos =
+                isIdle && copyOf(writer).filter(BackupDuty::declines).isPresent()
+                        ? declinedNanos + step
+                        : 0;
+        if (isUnable()) { // after an outage of the repository, the writer gets the first chance
+            idleNanos =
+                    Math.min(
+                            idleNanos,
+                            TimeUnit.SECONDS.toNanos(graceSeconds() - GRACE_SECONDS_MIN));
+        }
+        if (copyOf(node()).filter(Topology.Copy::isCurrent).isPresent()) {
+            lapses += currentNanos != null && now - currentNanos > STALENESS_MAX.toNanos() ? 1 : 0;
+            currentNanos = now;
         }
     }
 
-    /**
-     * Returns how far the other node that backs the shard up is behind, or nothing if this replica
-     * knows of no such node.
-     */
-    synchronized Optional<Duration> writersLag() {
-        return Optional.ofNullable(writer).map(behindNanos::get).map(Duration::ofNanos);
-    }
-
-    synchronized boolean leads() {
-        return topology.self().equals(shard().leader());
+    /** Returns how long this replica has seen no other work on the backup. */
+    synchronized Duration idleTime() {
+        return Duration.ofNanos(idleNanos);
     }
 
     @Override
@@ -129,17 +127,70 @@ final class BackupDuty implements ContinuousBackup.Replica {
 
     @Override
     public synchronized boolean replaces(@Nullable UUID other) {
-        writer = other;
         if (other == null) {
             // After a split, the parent's writer has the files that the repository has already.
             long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - createdNanos);
+            boolean leads = topology.self().equals(shard().leader());
+            // A replica that fails keeps trying, so that it keeps reporting its error.
+            boolean isNext = isSuccessor() || (isUnable() && shard().lacksBackup());
             return backsUpParent
-                    || (leads() && (parent.isEmpty() || ageSeconds >= GRACE_SECONDS_MIN));
+                    || (isNext && ((leads && parent.isEmpty()) || ageSeconds >= GRACE_SECONDS_MIN));
         }
+        declinedNanos = other.equals(writer) ? declinedNanos : 0;
+        writer = other;
+        return isSuccessor()
+                && (copyOf(writer).isEmpty()
+                        || idleTime().toSeconds() >= graceSeconds()
+                        || TimeUnit.NANOSECONDS.toSeconds(declinedNanos) >= GRACE_SECONDS_MIN);
+    }
+
+    /**
+     * Prefers the later {@link BackupState}, so that a node with another repository comes last, and
+     * then the leader.
+     */
+    private boolean isSuccessor() {
+        return shard().copies().stream()
+                .filter(copy -> copy.isCurrent() && !idOf(copy.member()).equals(writer))
+                .filter(copy -> copy.backup().compareTo(BackupState.UNABLE) > 0)
+                .max(
+                        Comparator.comparing(Topology.Copy::backup)
+                                .thenComparing(copy -> copy.member().equals(shard().leader())))
+                .map(copy -> copy.member().equals(topology.self()))
+                .orElse(false);
+    }
+
+    private long graceSeconds() {
         long bytes = shard().copies().stream().mapToLong(Topology.Copy::bytes).max().orElse(0);
-        long graceSeconds =
-                Math.clamp(bytes / UPLOAD_BYTES_PER_SECOND, GRACE_SECONDS_MIN, GRACE_SECONDS_MAX);
-        return leads() && writersLag().map(lag -> lag.toSeconds() >= graceSeconds).orElse(true);
+        return Math.clamp(bytes / UPLOAD_BYTES_PER_SECOND, GRACE_SECONDS_MIN, GRACE_SECONDS_MAX);
+    }
+
+    /** This replica's own takeover does not count, since it asks again before it claims. */
+    private boolean works(Topology.Copy copy) {
+        return copy.isCurrent()
+                && switch (copy.backup()) {
+                    case ACTIVE -> true;
+                    case BEHIND -> !copy.member().equals(topology.self());
+                    case UNKNOWN -> idOf(copy.member()).equals(writer);
+                    default -> false;
+                };
+    }
+
+    /** A writer that receives a snapshot loses its files, and with them its advantage. */
+    private static boolean declines(Topology.Copy copy) {
+        return copy.snapshotBytes() > 0
+                || switch (copy.backup()) {
+                    case OFF -> true;
+                    case WAITING, STANDBY -> copy.isCurrent();
+                    default -> false;
+                };
+    }
+
+    private boolean isUnable() {
+        return copyOf(node()).filter(copy -> copy.backup() == BackupState.UNABLE).isPresent();
+    }
+
+    private Optional<Topology.Copy> copyOf(@Nullable UUID node) {
+        return shard().copies().stream().filter(copy -> idOf(copy.member()).equals(node)).findAny();
     }
 
     @Override

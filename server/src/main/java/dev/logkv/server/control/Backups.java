@@ -4,6 +4,7 @@ import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.server.node.Stores;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Shortage;
@@ -45,6 +46,9 @@ public final class Backups implements AutoCloseable {
     /** The usual lag is a few seconds, besides the interval of the copies. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
 
+    /** How long a shard's backup may stall before the status says so. */
+    private static final Duration STALL_MAX = Duration.ofSeconds(10);
+
     /** Where and how to back up. */
     public record Target(Backup repository, ContinuousBackup.Policy policy) {}
 
@@ -84,6 +88,7 @@ public final class Backups implements AutoCloseable {
     private final Map<Source, Running> running = new HashMap<>();
     private final Map<Integer, Long> firstSeenNanos = new HashMap<>();
     private int waiting;
+    private long coveredNanos = System.nanoTime(); // when no shard last lacked a backup
     private long earlierBytes;
     private long earlierFailures;
     private @Nullable String startProblem;
@@ -111,6 +116,9 @@ public final class Backups implements AutoCloseable {
      * @throws IllegalArgumentException if the store is in memory, or contains the repository
      */
     public void start() {
+        if (cluster != null) {
+            cluster.reportBackups(this::state);
+        }
         if (target == null) {
             return;
         }
@@ -124,30 +132,48 @@ public final class Backups implements AutoCloseable {
         }
     }
 
+    private synchronized BackupState state(int shard) {
+        if (target == null) {
+            return BackupState.OFF;
+        }
+        ContinuousBackup.Status status =
+                running.entrySet().stream()
+                        .filter(each -> each.getKey().shard == shard)
+                        .map(each -> each.getValue().backup.status())
+                        .findAny()
+                        .orElse(null);
+        if (status == null || status.problem().isPresent()) {
+            return BackupState.UNABLE;
+        }
+        if (status.isStandingBy()) {
+            return status.hasBackup() ? BackupState.STANDBY : BackupState.WAITING;
+        }
+        boolean isRecent = status.lag().compareTo(STALL_MAX.plus(target.policy.interval())) < 0;
+        return status.hasBackup() && isRecent ? BackupState.ACTIVE : BackupState.BEHIND;
+    }
+
     /** Returns nothing if the server makes no backups. */
     public synchronized Optional<Summary> summary() {
         if (target == null) {
             return Optional.empty();
         }
         List<ContinuousBackup.Status> all = new ArrayList<>();
-        Duration lag = Duration.ZERO;
-        String reason = "";
+        Duration lag = Duration.ofNanos(waiting == 0 ? 0 : System.nanoTime() - coveredNanos);
+        String reason = "a shard has had no up-to-date backup for ";
+        List<String> stalls = new ArrayList<>();
         int active = 0;
-        long pending = waiting;
+        long unfinished = 0;
         for (Map.Entry<Source, Running> each : running.entrySet()) {
             ContinuousBackup.Status status = each.getValue().backup.status();
             BackupDuty duty = each.getValue().duty;
             all.add(status);
             active += status.isStandingBy() ? 0 : 1;
-            // The leader is the first to know that a writer is down.
-            Optional<Duration> absence =
-                    status.isStandingBy() && duty != null && duty.leads()
-                            ? duty.writersLag()
-                            : Optional.of(Duration.ZERO);
-            pending += status.hasBackup() && absence.isPresent() ? 0 : 1;
-            Duration behind =
-                    Collections.max(
-                            List.of(lag(each.getKey(), status), absence.orElse(Duration.ZERO)));
+            unfinished += status.hasBackup() ? 0 : 1;
+            Duration idle = duty != null && status.isStandingBy() ? duty.idleTime() : Duration.ZERO;
+            Duration behind = Collections.max(List.of(lag(each.getKey(), status), idle));
+            if (idle.compareTo(STALL_MAX) >= 0) {
+                stalls.add("no replica backs up shard " + each.getKey().shard);
+            }
             if (behind.compareTo(lag) > 0) {
                 lag = behind;
                 reason = reason(each.getKey(), status);
@@ -158,6 +184,7 @@ public final class Backups implements AutoCloseable {
                         Stream.concat(
                                 Stream.ofNullable(startProblem),
                                 all.stream().flatMap(status -> status.problem().stream())));
+        warnings = warnings.isEmpty() ? oneLine(stalls.stream()) : warnings;
         if (warnings.isEmpty() && lag.compareTo(LAG_MAX.plus(target.policy.interval())) > 0) {
             warnings = List.of(reason + lag.toSeconds() + " seconds");
         }
@@ -165,7 +192,7 @@ public final class Backups implements AutoCloseable {
                 new Summary(
                         target.repository.location(),
                         active,
-                        pending,
+                        Math.max(waiting, unfinished),
                         lag.toMillis() / 1e3,
                         earlierBytes
                                 + all.stream()
@@ -334,22 +361,19 @@ public final class Backups implements AutoCloseable {
         replicas.forEach(replica -> firstSeenNanos.putIfAbsent(replica.shard(), System.nanoTime()));
     }
 
-    /** Also counts the shards that have no leader, or whose backup this leader has yet to start. */
+    /** Also counts the shards that have no leader, or lack a backup. */
     private synchronized void observeAll(Topology topology) {
         for (Running each : running.values()) {
             if (each.duty != null) {
                 observe(each.duty, topology);
             }
         }
-        waiting = 0;
-        for (Topology.Shard shard : topology.shards()) {
-            if (shard.leader() == null
-                    || (topology.self().equals(shard.leader())
-                            && running.keySet().stream()
-                                    .noneMatch(source -> source.shard == shard.index()))) {
-                waiting++;
-            }
-        }
+        waiting =
+                (int)
+                        topology.shards().stream()
+                                .filter(shard -> shard.leader() == null || shard.lacksBackup())
+                                .count();
+        coveredNanos = waiting == 0 ? System.nanoTime() : coveredNanos;
     }
 
     private synchronized void observe(BackupDuty duty, Topology topology) {

@@ -1,6 +1,7 @@
 package dev.logkv.server.health;
 
 import dev.logkv.server.health.Warning.Kind;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
@@ -81,6 +82,15 @@ public final class Diagnosis {
                 Kind.ZONE,
                 this::sharesAZone,
                 "several replicas in one zone (with nodes in three zones, run 'logkv cluster rebalance')");
+        if (shards.stream()
+                .flatMap(shard -> shard.copies().stream())
+                .map(Copy::backup)
+                .anyMatch(state -> state != BackupState.OFF && state != BackupState.UNKNOWN)) {
+            checkShards(
+                    Kind.BACKUP,
+                    shard -> shard.leader() != null && shard.lacksBackup(),
+                    "no replica that keeps a backup up to date (see 'INFO persistence' on the nodes)");
+        }
     }
 
     public Verdict verdict() {

@@ -16,7 +16,8 @@ public record Warning(Kind kind, String text) {
         CLOCK,
         BEHIND,
         REPLICAS,
-        ZONE;
+        ZONE,
+        BACKUP;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -24,7 +25,7 @@ public record Warning(Kind kind, String text) {
 
         /** Returns whether it can keep a replica or a leader from moving. */
         public boolean isObstacle() {
-            return this != BEHIND && this != REPLICAS && this != ZONE;
+            return this != BEHIND && this != REPLICAS && this != ZONE && this != BACKUP;
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.server.spi;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ public interface Cluster extends AutoCloseable {
 
     /** Returns what this node currently knows, which may be stale. This is cheap. */
     Topology topology();
+
+    /** Sets the source of this node's {@link Topology.Copy#backup}, by shard. It must not block. */
+    default void reportBackups(IntFunction<BackupState> states) {}
 
     /** Sends a message to the observers of all other nodes, at most once and in order. */
     void publish(Publication publication);

@@ -155,6 +155,15 @@ public record Topology(
         public boolean isSplitting() {
             return splitProgress != NO_SPLIT;
         }
+
+        /** Returns whether it is certain that no current replica keeps a backup up to date. */
+        public boolean lacksBackup() {
+            return copies.stream()
+                    .filter(Copy::isCurrent)
+                    .map(Copy::backup)
+                    .noneMatch(
+                            state -> state == BackupState.ACTIVE || state == BackupState.UNKNOWN);
+        }
     }
 
     /**
@@ -166,6 +175,7 @@ public record Topology(
      * @param snapshotBytes the size of the snapshot that it is receiving, or 0
      * @param isCurrent whether it has proven that it keeps up: it hears from the leader, and since
      *     its node's start it has applied all that the leader had applied a few seconds ago
+     * @param backup as last reported, however long ago
      */
     public record Copy(
             String member,
@@ -174,7 +184,28 @@ public record Topology(
             long lag,
             long bytes,
             long snapshotBytes,
-            boolean isCurrent) {
+            boolean isCurrent,
+            BackupState backup) {
+        /** Creates a replica whose backup state is unknown. */
+        public Copy(
+                String member,
+                Role role,
+                long appliedIndex,
+                long lag,
+                long bytes,
+                long snapshotBytes,
+                boolean isCurrent) {
+            this(
+                    member,
+                    role,
+                    appliedIndex,
+                    lag,
+                    bytes,
+                    snapshotBytes,
+                    isCurrent,
+                    BackupState.UNKNOWN);
+        }
+
         /** Creates a replica that is current if it votes. */
         public Copy(
                 String member,

@@ -3,6 +3,7 @@ package dev.logkv.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.health.Warning.Kind;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
@@ -85,6 +86,26 @@ class DiagnosisTest {
     void cluster_withoutALeader_hasNoReadyNode() {
         leader = null;
         assertFinds("", Kind.LEADER);
+    }
+
+    @Test
+    void backup_ofAClusterThatHasOne_needsAnActiveReplica() {
+        assigned.forEach(id -> setBackup(id, BackupState.OFF, true));
+        assertFinds("abcd");
+        for (String state : List.of("unable", "waiting", "standby", "behind")) {
+            setBackup("b", BackupState.of(state), true);
+            assertFinds("abcd", Kind.BACKUP);
+        }
+        setBackup("b", BackupState.ACTIVE, true);
+        assertFinds("abcd");
+        setBackup("b", BackupState.ACTIVE, false);
+        assertFinds("acd", Kind.BEHIND, Kind.REPLICAS, Kind.BACKUP);
+        setBackup("c", BackupState.UNKNOWN, true); // an earlier release, which may be the writer
+        assertFinds("acd", Kind.BEHIND, Kind.REPLICAS);
+    }
+
+    private void setBackup(String id, BackupState state, boolean isCurrent) {
+        copies.put(id, new Copy(id, copies.get(id).role(), 7, 0, 0, 0, isCurrent, state));
     }
 
     private void assertFinds(String ready, Kind... kinds) {

@@ -68,7 +68,7 @@ final class ClusterStatus {
                 shard.isSplitting() ? " split_progress=" + shard.splitProgress() : "");
         for (Copy copy : shard.copies()) {
             line(
-                    "copy shard=%d member=%s role=%s applied=%d lag=%d bytes=%d snapshot_bytes=%d current=%d",
+                    "copy shard=%d member=%s role=%s applied=%d lag=%d bytes=%d snapshot_bytes=%d current=%d backup=%s",
                     shard.index(),
                     copy.member(),
                     Text.label(copy.role()),
@@ -76,7 +76,8 @@ final class ClusterStatus {
                     copy.lag(),
                     copy.bytes(),
                     copy.snapshotBytes(),
-                    copy.isCurrent() ? 1 : 0);
+                    copy.isCurrent() ? 1 : 0,
+                    Text.label(copy.backup()));
         }
     }
 

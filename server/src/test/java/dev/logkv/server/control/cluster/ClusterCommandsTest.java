@@ -56,7 +56,7 @@ class ClusterCommandsTest {
                         "cluster id=00000000-0000-0001-0000-000000000002 version=2 self=A shards=2 health=unavailable ready=0",
                         "member id=B host=127.0.0.1 port=7001 raft_port=17001 reachable=1 leaving=0 headroom_bytes=1073741824 clock_offset_ms=0 zone= stopping=0 fsync_ms=0 unreached=",
                         "shard index=1 first_slot=8192 last_slot=16383 term=1 leader=- settled=1 assigned=A,B,C",
-                        "copy shard=0 member=A role=leader applied=1 lag=0 bytes=0 snapshot_bytes=0 current=1",
+                        "copy shard=0 member=A role=leader applied=1 lag=0 bytes=0 snapshot_bytes=0 current=1 backup=unknown",
                         "warning kind=leader shard 1 has no leader (an election needs a majority of the replicas)");
     }
 
