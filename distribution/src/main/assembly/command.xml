@@ -30,6 +30,11 @@
             <fileMode>0644</fileMode>
         </file>
         <file>
+            <source>${maven.multiModuleProjectDirectory}/.mvn/jit-directives</source>
+            <outputDirectory>launcher</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>${project.build.directory}/system/logkv.1</source>
             <outputDirectory>share/man/man1</outputDirectory>
             <fileMode>0644</fileMode>

@@ -89,6 +89,6 @@ final class ClusterStart extends ClusterPart {
     }
 
     private List<Integer> depths() {
-        return numbers("--in-flight", inFlight);
+        return sequence("--in-flight", inFlight);
     }
 }

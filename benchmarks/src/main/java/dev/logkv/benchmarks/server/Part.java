@@ -171,11 +171,16 @@ public abstract class Part implements Callable<Integer> {
 
     /** Returns the distinct numbers of a comma-separated list. */
     static List<Integer> numbers(String option, String list) {
+        return sequence(option, list).stream().distinct().toList();
+    }
+
+    /** Like {@link #numbers}, but keeps repetitions. */
+    static List<Integer> sequence(String option, String list) {
         if (!list.matches("[1-9]\\d{0,3}(,[1-9]\\d{0,3})*")) {
             throw new IllegalArgumentException(
                     option + " is " + list + "; must be numbers between 1 and 9,999");
         }
-        return Stream.of(list.split(",")).map(Integer::valueOf).distinct().toList();
+        return Stream.of(list.split(",")).map(Integer::valueOf).toList();
     }
 
     static double secondsSince(long nanos) {

@@ -95,6 +95,7 @@ final class ServerRun {
         boolean isMember = ClusterProvider.isMember(store.directory());
         if (isMember || given.foundsOrJoins()) {
             limitNameCaches(); // before the first lookup
+            JitDirectives.addForNode();
         }
         ServerSettings settings =
                 ServerSettings.of(

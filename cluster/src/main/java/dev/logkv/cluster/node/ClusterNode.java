@@ -81,6 +81,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     private final Runnable tick = Shortage.guard(this::tick, this::tickFailed);
     private final AtomicBoolean isChangePending = new AtomicBoolean();
+    private final AtomicBoolean isNewsUrgent = new AtomicBoolean();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
 
     private volatile @Nullable Observer observer;
@@ -88,7 +89,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private volatile long topologyNanos;
 
     // The thread of the ticks only.
-    private long exchangedNanos;
+    private long exchangeNanos;
+    private boolean hasNews;
     private CompletableFuture<?> recording = CompletableFuture.completedFuture(true);
 
     ClusterNode(
@@ -137,6 +139,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         view.reports().setAnswers(view.id(), true);
         topology = TopologyView.of(view, this::replica);
         topologyNanos = clock.nanos();
+        exchangeNanos = topologyNanos;
     }
 
     @Override
@@ -271,6 +274,16 @@ final class ClusterNode implements Cluster, ReplicaListener {
     /** Runs a tick soon, which tells the server and the other nodes. */
     @Override
     public void changed() {
+        isNewsUrgent.set(true);
+        roleChanged();
+    }
+
+    /**
+     * Tells the other nodes only a tick later. The voters know already, and their reports would
+     * take more CPU time than the election for which the clients wait.
+     */
+    @Override
+    public void roleChanged() {
         if (isChangePending.compareAndSet(false, true)) {
             try {
                 ticks.execute(tick);
@@ -338,6 +351,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     private void tick() {
         boolean hasChanged = isChangePending.getAndSet(false);
+        boolean isUrgent = isNewsUrgent.getAndSet(false);
         Placement current = view.placement();
         if (current.member(view.id()) == null && hasEnded.compareAndSet(false, true)) {
             observer().removed();
@@ -350,11 +364,14 @@ final class ClusterNode implements Cluster, ReplicaListener {
         reports.add(report);
         view.clocks().retain(reports::isHeard);
         view.tracker().update(current);
-        if (hasChanged
-                || clock.nanos() - exchangedNanos
-                        >= TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis())) {
-            exchangedNanos = clock.nanos();
-            gossip.exchange(report, hasChanged);
+        if (hasChanged && !hasNews) {
+            hasNews = true;
+            exchangeNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
+        }
+        if (isUrgent || clock.nanos() - exchangeNanos >= 0) {
+            exchangeNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(reports.intervalMillis());
+            gossip.exchange(report, hasNews || isUrgent);
+            hasNews = false;
         }
         publishTopology(hasChanged);
         shards.startAssigned(
@@ -413,7 +430,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
             if (view.fsyncs().millis() >= Topology.Member.SLOW_FSYNC_MILLIS) {
                 problems.warn("this node's disk is slow, so it leads only if no other node can");
             }
-            shards.replicas().forEach(gossip::reconnectSilent);
+            shards.replicas().forEach(gossip::keepConnected);
             snapshots.closeIdle();
             administration.maintain(policy.repairAfter());
         } catch (IOException | RuntimeException e) {

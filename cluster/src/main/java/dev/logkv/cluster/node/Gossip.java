@@ -146,8 +146,16 @@ final class Gossip {
         }
     }
 
-    /** Replaces a leader's connections on which followers are silent, although their nodes work. */
-    void reconnectSilent(ShardReplica replica) {
+    /**
+     * Opens the connections that a replica needs for an election, before there is one. Replaces a
+     * leader's connections on which followers are silent, although their nodes work.
+     */
+    void keepConnected(ShardReplica replica) {
+        for (String voter : replica.configuration().voters()) {
+            if (!voter.equals(view.id()) && view.reports().isReachable(voter)) {
+                raft.connect(voter);
+            }
+        }
         for (RaftGroup.Follower follower : replica.group().followers()) {
             Long last = reconnectedNanos.get(follower.id());
             Report.Copy copy = view.reports().copy(follower.id(), replica.shard());

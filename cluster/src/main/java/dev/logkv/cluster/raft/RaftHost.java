@@ -17,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.LogKVDivision;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
@@ -127,6 +129,21 @@ public final class RaftHost implements Closeable {
             machines.remove(group);
         }
         return new RaftGroup(server, group, machine, caller);
+    }
+
+    /** Begins to open Ratis's connections to a voter, unless they are open. */
+    public void connect(String id) {
+        try {
+            Object client =
+                    ((GrpcServicesImpl) server.getServerRpc())
+                            .getProxies()
+                            .getProxy(RaftPeerId.valueOf(id));
+            for (String field : List.of("channel", "hbChannel")) {
+                LogKVDivision.<ManagedChannel>read(client, field).getState(true);
+            }
+        } catch (IOException e) {
+            Problems.LOG.log(System.Logger.Level.DEBUG, "cannot connect to " + id, e);
+        }
     }
 
     /** Replaces Ratis's connections to a node, in the background. */

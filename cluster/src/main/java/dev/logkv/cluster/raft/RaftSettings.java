@@ -26,6 +26,11 @@ final class RaftSettings {
     /** Segments are cached whole, and one of small entries takes eight times its size in heap. */
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
 
+    /**
+     * Each term starts a segment, and its first entry waits until this much is zeroed and synced.
+     */
+    private static final SizeInBytes PREALLOCATED_SIZE = SizeInBytes.valueOf("128KB");
+
     private RaftSettings() {}
 
     /**
@@ -91,7 +96,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_SIZE);
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SEGMENT_SIZE);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED_SIZE);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));

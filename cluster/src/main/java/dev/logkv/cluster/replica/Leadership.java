@@ -148,7 +148,7 @@ final class Leadership {
             }
         } finally {
             replica.resume();
-            listener.changed();
+            listener.roleChanged();
         }
     }
 

@@ -11,9 +11,12 @@ public interface ReplicaListener {
     /** Learns that a replica has stopped. The result completes when its store is no longer read. */
     CompletableFuture<?> detach(Replica replica);
 
-    /** Learns that a role or a configuration has changed. */
+    /** Learns that a replica has started, stopped or split. */
     void changed();
 
     /** Learns that a replica cannot continue. The node must stop. */
     void fail(String problem, Throwable cause);
+
+    /** Learns that a replica's role, leader or voters have changed. */
+    void roleChanged();
 }

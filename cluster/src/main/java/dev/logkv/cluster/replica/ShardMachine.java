@@ -189,13 +189,13 @@ final class ShardMachine implements StateMachine {
         }
         onApplied.run();
         if (entry.isConfiguration()) {
-            listener.changed();
+            listener.roleChanged();
         }
     }
 
     @Override
     public void roleChanged() {
-        listener.changed();
+        listener.roleChanged();
     }
 
     @Override

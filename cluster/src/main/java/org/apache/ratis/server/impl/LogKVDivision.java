@@ -18,16 +18,18 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.Preconditions;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A member of a Raft group whose timeouts can change while it runs. Internal to LogKV.
+ * A member of a Raft group whose timeouts can change while it runs, and whose writes need fewer
+ * thread switches. Internal to LogKV.
  *
- * <p>Ratis keeps them in final fields, but always reads them through {@link #properties}. Only a
- * class in its package can override that method.
+ * <p>Ratis keeps the timeouts in final fields, but always reads them through {@link #properties}.
+ * Only a class in its package can override that method, and the others here.
  */
 @NullMarked
 public final class LogKVDivision extends RaftServerImpl {
@@ -37,6 +39,8 @@ public final class LogKVDivision extends RaftServerImpl {
             TimeDuration rpcSleepTime,
             TimeDuration rpcSlownessTimeout)
             implements DivisionProperties {}
+
+    private static final ExecutorService CALLER = MoreExecutors.newDirectExecutorService();
 
     private volatile DivisionProperties timeouts = super.properties();
 
@@ -83,11 +87,12 @@ public final class LogKVDivision extends RaftServerImpl {
         }
     }
 
+    /** Returns a private field of an object of Ratis. */
     @SuppressWarnings({
         "unchecked",
         "TypeParameterUnusedInFormals"
     }) // the fields' types are generic
-    private static <T> T read(Object owner, String name) {
+    public static <T> T read(Object owner, String name) {
         try {
             Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
@@ -110,5 +115,30 @@ public final class LogKVDivision extends RaftServerImpl {
     /** Returns the sender of the log to a follower, if this member leads. */
     public Optional<LogAppender> appender(RaftPeerId follower) {
         return getRole().getLeaderState().flatMap(leader -> leader.getLogAppender(follower));
+    }
+
+    /**
+     * A follower replies to an append on the thread that has completed it. A leader uses this
+     * executor only for a request that blocks.
+     */
+    @Override
+    ExecutorService getServerExecutor() {
+        return getInfo().isLeader() ? super.getServerExecutor() : CALLER;
+    }
+
+    /** After the leader's own fsync, its thread for commits is woken only if it can commit. */
+    @Override
+    void submitUpdateCommitEvent() {
+        long[] matched = getInfo().getFollowerMatchIndices();
+        if (matched == null) {
+            return;
+        }
+        boolean mayCommit = getRaftConf().getCurrentPeers().size() == 1;
+        for (long index : matched) {
+            mayCommit |= index > getRaftLog().getLastCommittedIndex();
+        }
+        if (mayCommit) {
+            super.submitUpdateCommitEvent();
+        }
     }
 }
