@@ -203,11 +203,12 @@ final class Appender extends GrpcLogAppender {
     /**
      * A follower that lacks committed entries is not the one for which rounds wait. Sending it
      * batches saves most of its messages and fsyncs. If the other one stalls, this one catches up
-     * with the next batch, and they swap roles.
+     * with the next batch, and they swap roles. A new leader does not know yet what they have.
      */
     private void collectIfSpare() {
         urgency.clear();
         if (awaited.get() == NONE
+                && getServer().getInfo().isLeaderReady()
                 && getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex()
                 && !getLeaderState().isFollowerBootstrapping(getFollower())) {
             try {
