@@ -1,11 +1,15 @@
 package dev.logkv.cluster;
 
+import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.node.NodeOpener;
+import dev.logkv.cluster.raft.Rehearsal;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** The module's entry, which the server finds as a service. Only this class names a real clock. */
@@ -21,5 +25,10 @@ public final class RatisProvider implements ClusterProvider {
     @Override
     public Cluster open(NodeSettings settings) {
         return NodeOpener.open(settings, System::nanoTime);
+    }
+
+    @Override
+    public void warmUp(Path scratch) throws IOException {
+        Rehearsal.run(scratch, new NodeClock(InstantSource.system(), System::nanoTime));
     }
 }

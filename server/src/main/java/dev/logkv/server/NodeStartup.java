@@ -25,7 +25,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -133,8 +132,7 @@ final class NodeStartup {
     }
 
     private static ClusterProvider loadProvider() {
-        return ServiceLoader.load(ClusterProvider.class)
-                .findFirst()
+        return ClusterProvider.find()
                 .orElseThrow(
                         () ->
                                 new IllegalStateException(

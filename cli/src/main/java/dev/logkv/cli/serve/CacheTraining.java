@@ -28,7 +28,7 @@ final class CacheTraining {
         OneLineLoggers.setMuted(true);
         try (TemporaryPath first = TemporaryPath.directory(WarmUp.PREFIX);
                 TemporaryPath second = TemporaryPath.directory(WarmUp.PREFIX)) {
-            new WarmUp(ServerOptions.builder()).runInScratchDirectory();
+            new WarmUp(ServerOptions.builder()).runInScratchDirectory(true);
             InetAddress host = InetAddress.getLoopbackAddress();
             Queue<Integer> ports = FreePorts.find(host, 4);
             String password = UUID.randomUUID().toString();

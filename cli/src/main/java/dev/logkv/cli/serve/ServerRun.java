@@ -113,7 +113,7 @@ final class ServerRun {
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (given.orElse(WARM_UP, true)) {
-            ServerLog.info(WarmUp.run(run.warmUpOptions()));
+            ServerLog.info(WarmUp.run(run.warmUpOptions(), isMember || given.foundsOrJoins()));
         }
         if (isMember || given.foundsOrJoins()) {
             run.serveNode();

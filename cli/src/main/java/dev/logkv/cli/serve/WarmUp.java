@@ -5,18 +5,21 @@ import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 
 /**
  * Runs requests on a scratch server before the real one starts, so that the JVM has loaded and
  * compiled their code when the first client arrives. A node does the same, although it may start as
- * a follower: it runs this code as soon as it leads.
+ * a follower, and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
  *
  * <p>It listens on a free loopback port, with a random password, and keeps its data in a temporary
  * directory. It shares nothing but the process with the real server.
@@ -54,12 +57,12 @@ final class WarmUp {
      *
      * @param template has the real server's options that choose code, such as its compression
      */
-    static String run(ServerOptions.Builder template) {
+    static String run(ServerOptions.Builder template, boolean isNode) {
         long startNanos = System.nanoTime();
         var warmUp = new WarmUp(template);
         OneLineLoggers.setMuted(true);
         try {
-            long requests = warmUp.runInScratchDirectory();
+            long requests = warmUp.runInScratchDirectory(isNode);
             return String.format(
                     Locale.ROOT,
                     "warmed up with %,d requests on a scratch store in %.1f s",
@@ -73,7 +76,7 @@ final class WarmUp {
     }
 
     /** Returns the number of requests. */
-    long runInScratchDirectory() throws IOException {
+    long runInScratchDirectory(boolean isNode) throws IOException {
         try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
             scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));
             var ended = new CompletableFuture<Boolean>();
@@ -82,11 +85,24 @@ final class WarmUp {
                         isStopping = true;
                         ended.join();
                     });
-            try {
-                return runIn(scratch.path());
+            try (var beside = Executors.newSingleThreadExecutor()) {
+                var raft =
+                        CompletableFuture.runAsync(
+                                isNode ? () -> warmUpRaft(scratch.path()) : () -> {}, beside);
+                long requests = runIn(scratch.path().resolve("store"));
+                raft.join();
+                return requests;
             } finally {
                 ended.complete(true);
             }
+        }
+    }
+
+    private static void warmUpRaft(Path directory) {
+        try {
+            ClusterProvider.find().orElseThrow().warmUp(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.logkv.server.spi;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.ServiceLoader;
 
 /** The service that the cluster module provides. */
 public interface ClusterProvider {
@@ -10,6 +12,17 @@ public interface ClusterProvider {
     static boolean isMember(Path directory) {
         return Files.exists(directory.resolve("node").resolve("identity"));
     }
+
+    /** Returns the provider of the cluster module, if that is present. */
+    static Optional<ClusterProvider> find() {
+        return ServiceLoader.load(ClusterProvider.class).findFirst();
+    }
+
+    /**
+     * Runs an election and some replication on loopback ports, so that the JVM has that code ready
+     * for a real node. It leaves files in a scratch directory.
+     */
+    default void warmUp(Path scratch) throws IOException {}
 
     /** Returns the address of the member that a directory belongs to, if it belongs to one. */
     Optional<NodeAddress> recordedAddress(Path directory);

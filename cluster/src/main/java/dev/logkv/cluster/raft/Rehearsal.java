@@ -1,0 +1,145 @@
+package dev.logkv.cluster.raft;
+
+import dev.logkv.Options;
+import dev.logkv.cluster.base.NodeClock;
+import dev.logkv.cluster.base.RetryException;
+import dev.logkv.cluster.base.ShardId;
+import dev.logkv.server.spi.NodeAddress;
+import dev.logkv.server.spi.NodeSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a scratch Raft group of two members in this process, on loopback ports. They take turns to
+ * lead, and replicate some entries. A node would otherwise load and link that code while its
+ * clients wait for its first election.
+ */
+public final class Rehearsal {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final int TERMS = 3;
+    private static final int ENTRIES_PER_TERM = 40;
+
+    private Rehearsal() {}
+
+    /** Returns when both members have stopped. Their files remain in the directory. */
+    public static void run(Path directory, NodeClock clock) throws IOException {
+        List<NodeSettings> nodes = freeNodes(directory, clock);
+        List<Voter> voters =
+                List.of(
+                        Voter.of("0", nodes.get(0).address()),
+                        Voter.of("1", nodes.get(1).address()));
+        var shard = new ShardId(UUID.randomUUID(), 0, ShardId.FOUNDED);
+        var hosts = new ArrayList<RaftHost>();
+        var groups = new ArrayList<RaftGroup>();
+        // Each host waits a second for its log's thread, so they close at the same time.
+        try (var closing = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                for (NodeSettings node : nodes) {
+                    var files = new RaftDirectory(node.directory().resolve("raft"), shard);
+                    files.create(LogEntry.firstConfiguration(voters));
+                    String id = voters.get(hosts.size()).id();
+                    hosts.add(new RaftHost(id, node, new PeerNetwork(null), clock));
+                    groups.add(hosts.getLast().start(files, new NoState()));
+                }
+                groups.getFirst().stand();
+                for (int term = 0; term < TERMS; term++) {
+                    lead(groups, voters, clock);
+                }
+            } finally {
+                hosts.forEach(host -> closing.execute(() -> close(host)));
+            }
+        }
+    }
+
+    /** Has the leader commit some entries, and hand over. */
+    private static void lead(List<RaftGroup> groups, List<Voter> voters, NodeClock clock) {
+        RaftGroup leader =
+                RetryException.retry(
+                        clock,
+                        PATIENCE,
+                        () ->
+                                groups.stream()
+                                        .filter(RaftGroup::leads)
+                                        .findAny()
+                                        .orElseThrow(() -> new RetryException("no leader")));
+        for (int i = 0; i < ENTRIES_PER_TERM; i++) {
+            leader.propose(leader.nextCall(), new byte[100])
+                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        String successor = voters.get(1 - groups.indexOf(leader)).id();
+        leader.hurry(successor, leader.lastIndex());
+        leader.transferLeadership(successor, PATIENCE.toMillis()).join();
+    }
+
+    private static List<NodeSettings> freeNodes(Path directory, NodeClock clock)
+            throws IOException {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        try (var first = new ServerSocket(0, 1, host);
+                var second = new ServerSocket(0, 1, host)) {
+            var nodes = new ArrayList<NodeSettings>();
+            for (int port : List.of(first.getLocalPort(), second.getLocalPort())) {
+                nodes.add(
+                        new NodeSettings(
+                                directory.resolve("node-" + port),
+                                new NodeSettings.Restart(),
+                                host,
+                                new NodeAddress(host.getHostAddress(), port, port),
+                                null,
+                                _ -> Options.builder(),
+                                0,
+                                clock.wall(),
+                                _ -> {}));
+            }
+            return nodes;
+        }
+    }
+
+    private static void close(RaftHost host) {
+        try {
+            host.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static final class NoState implements StateMachine {
+        private static final LogPosition START = new LogPosition(0, -1);
+
+        @Override
+        public LogPosition applied() {
+            return START;
+        }
+
+        @Override
+        public LogPosition synced() {
+            return START;
+        }
+
+        @Override
+        public void appending(long call) {}
+
+        @Override
+        public boolean apply(LogEntry entry) {
+            return true;
+        }
+
+        @Override
+        public void afterApply(LogEntry entry, long call, boolean isAccepted) {}
+
+        @Override
+        public void roleChanged() {}
+
+        @Override
+        public void failed(String problem, Throwable cause) {}
+    }
+}
