@@ -203,8 +203,13 @@ public final class RaftGroup {
     /**
      * Returns how many other members are known to have applied the log up to a committed index. A
      * leader {@linkplain #hurry hurries} the rest, and a follower learns with its heartbeats.
+     *
+     * @throws IllegalStateException if this member has stopped
      */
     public int othersWith(long index) {
+        if (!isAlive()) {
+            throw new IllegalStateException("the replica has stopped");
+        }
         int count = 0;
         for (CommitInfoProto member : division.getCommitInfos()) {
             String other = member.getServer().getId().toStringUtf8();

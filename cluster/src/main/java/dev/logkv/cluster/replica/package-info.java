@@ -16,7 +16,8 @@
  * majority has fsynced it. Its replies leave when this replica has applied it, so the next round
  * sees its writes. The entry was committed between the arrival of the commands and their replies,
  * which makes them linearizable. A round that only reads needs the proof that no other leader has
- * committed a write in the meantime, which {@code ReadIndex} gets without an entry.
+ * committed a write in the meantime, which {@code ReadIndex} gets without an entry. A follower gets
+ * the same proof before it reads, from {@code CatchUp}.
  *
  * <p>A split is a round too, so every later round has it as a predecessor and knows the narrower
  * slots. The new shard starts from the state at that entry. No slot thus ever has two writers.

@@ -137,7 +137,9 @@ class ReplicationTest {
         TestNode survivor = cluster.followers(0).getFirst();
         List<TestNode> others = cluster.nodes.stream().filter(node -> node != survivor).toList();
         Replica replica = survivor.replica(0);
+        IntSupplier stopped = others.getFirst().replica(0).trackReplication();
         TestNode.closeAll(others);
+        assertThatThrownBy(stopped::getAsInt).hasMessage("the replica has stopped");
 
         CompletableFuture<?> first = replica.catchUp();
         survivor.skip(Duration.ofSeconds(1));

@@ -80,7 +80,11 @@ final class BackupDuty implements ContinuousBackup.Replica {
         long step = shard().leader() == null ? 0 : Math.min(now - observedNanos, STEP_NANOS_MAX);
         observedNanos = now;
         boolean isIdle = shard().copies().stream().noneMatch(this::works);
-        idleNanos = isIdle ? idleNanos + step : 0;
+        if (isIdle) {
+            idleNanos += step;
+        } else if (!shard().lacksBackup() || copyOf(writer).filter(this::works).isPresent()) {
+            idleNanos = 0; // but not for another's attempt to take over, which may fail again
+        }
         declinedNanos =
                 isIdle && copyOf(writer).filter(BackupDuty::declines).isPresent()
                         ? declinedNanos + step

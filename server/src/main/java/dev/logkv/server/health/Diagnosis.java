@@ -97,7 +97,10 @@ public final class Diagnosis {
         if (count(Kind.LEADER) > 0) {
             return Verdict.UNAVAILABLE;
         }
-        return warnings.isEmpty() ? Verdict.HEALTHY : Verdict.DEGRADED;
+        // A missing backup is no reason to hold up a rolling restart, which may be its remedy.
+        return warnings.stream().allMatch(warning -> warning.kind() == Kind.BACKUP)
+                ? Verdict.HEALTHY
+                : Verdict.DEGRADED;
     }
 
     public List<Warning> warnings() {

@@ -23,6 +23,9 @@
  * that is certainly not applied gives {@code MOVED} or {@code TRYAGAIN}, which invite a retry. A
  * write in an undecided round gives {@code UNKNOWN}, because a retry could apply it twice.
  *
+ * <p><b>A follower's read</b> has no commit that could fail, so {@code FollowerReads} holds it
+ * until the replica has caught up.
+ *
  * <p><b>Sentinel clients</b> are routed in the same way. The outbox closes their connection in
  * place of any of these errors, and {@code Switchover} closes the idle ones of a former leader.
  *

@@ -116,6 +116,19 @@ class BackupDutyTest {
     }
 
     @Test
+    void replaces_whileTheLeadersTakeoversKeepFailing_betweenTwoOfThem() {
+        leader = "third";
+        set("writer", BackupState.ACTIVE, false);
+        assertThat(replacesAfter(10)).isFalse();
+        set("third", BackupState.BEHIND, true);
+        assertThat(replacesAfter(5)).isFalse();
+
+        set("third", BackupState.UNABLE, true);
+
+        assertThat(replacesAfter(1)).isTrue();
+    }
+
+    @Test
     void replaces_aWriterThatHasNoReplica_atOnce() {
         copies.remove("writer");
         assertThat(replacesAfter(1)).isTrue();

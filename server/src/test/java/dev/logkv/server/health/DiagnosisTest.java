@@ -113,7 +113,8 @@ class DiagnosisTest {
                 new Shard(0, 0, 16_383, 1, leader, assigned, List.copyOf(copies.values()), true);
         var diagnosis = new Diagnosis(List.copyOf(members.values()), List.of(shard));
         assertThat(diagnosis.warnings()).map(Warning::kind).containsExactly(kinds);
-        assertThat(diagnosis.verdict() == Diagnosis.Verdict.HEALTHY).isEqualTo(kinds.length == 0);
+        assertThat(diagnosis.verdict() == Diagnosis.Verdict.HEALTHY)
+                .isEqualTo(kinds.length == 0 || kinds[0] == Kind.BACKUP);
         assertThat(
                         members.keySet().stream()
                                 .filter(id -> diagnosis.whyNotReady(id) == null)

@@ -64,7 +64,7 @@ public final class ReplicaWaits {
         Execution execution = Execution.of(call);
         long guaranteed = guaranteed();
         long least = isForReads ? 0 : guaranteed;
-        if (cluster == null || wanted <= least || execution.isNested()) {
+        if (cluster == null || (!isForReads && wanted <= guaranteed) || execution.isNested()) {
             writer.accept(call.reply(), guaranteed);
             return;
         }
