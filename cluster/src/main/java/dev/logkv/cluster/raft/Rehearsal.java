@@ -25,13 +25,18 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Rehearsal {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final int TERMS = 3;
+
+    /** No further term begins after this time. */
+    private static final Duration TIME = Duration.ofSeconds(3);
+
+    private static final int TERMS_MAX = 3;
     private static final int ENTRIES_PER_TERM = 40;
 
     private Rehearsal() {}
 
     /** Returns when both members have stopped. Their files remain in the directory. */
     public static void run(Path directory, NodeClock clock) throws IOException {
+        long startNanos = clock.nanos();
         List<NodeSettings> nodes = freeNodes(directory, clock);
         List<Voter> voters =
                 List.of(
@@ -51,9 +56,10 @@ public final class Rehearsal {
                     groups.add(hosts.getLast().start(files, new NoState()));
                 }
                 groups.getFirst().stand();
-                for (int term = 0; term < TERMS; term++) {
+                int terms = 0;
+                do {
                     lead(groups, voters, clock);
-                }
+                } while (++terms < TERMS_MAX && clock.nanos() - startNanos < TIME.toNanos());
             } finally {
                 hosts.forEach(host -> closing.execute(() -> close(host)));
             }

@@ -5,6 +5,7 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.Voter;
 import dev.logkv.cluster.replica.TermCheck.Answer;
+import dev.logkv.server.spi.Replica.Freshness;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * until that entry is applied. The index counts only if a majority is still in the leader's term;
  * of three voters, the leader and this follower are that majority. Thread-safe, and never blocks.
  *
- * <p>If that takes too long, the follower is <i>cut off</i>: its reads wait for nothing, and the
- * node's tick repeats the attempt until one succeeds in time.
+ * <p>If that takes too long, later reads get the same result without a wait, and the node's tick
+ * repeats the attempt until one succeeds in time.
  */
 final class CatchUp {
     /** Enough for a handover, and for most elections. */
@@ -31,8 +32,9 @@ final class CatchUp {
     private record Target(long index, long configurationIndex) {}
 
     private static final class Attempt {
-        final CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
+        final CompletableFuture<Freshness> result = new CompletableFuture<>();
         final long startNanos;
+        volatile boolean hasLeader;
         volatile Target target = new Target(UNKNOWN, UNKNOWN);
 
         Attempt(long startNanos) {
@@ -45,7 +47,7 @@ final class CatchUp {
     private final TermCheck terms;
     private final NodeClock clock;
     private final AtomicReference<@Nullable Attempt> pending = new AtomicReference<>();
-    private volatile boolean isCutOff;
+    private volatile Freshness last = Freshness.CURRENT;
     private volatile boolean isStopped;
 
     CatchUp(RaftGroup group, ReplicaStore store, TermCheck terms, NodeClock clock) {
@@ -55,20 +57,23 @@ final class CatchUp {
         this.clock = clock;
     }
 
-    /** Implements {@link dev.logkv.server.spi.Replica#catchUp}. The result says whether it has. */
-    CompletableFuture<Boolean> request() {
-        return isCutOff ? CompletableFuture.completedFuture(false) : begin().isCurrent;
+    /** Implements {@link dev.logkv.server.spi.Replica#catchUp}. */
+    CompletableFuture<Freshness> request() {
+        Freshness known = last;
+        return known == Freshness.CURRENT
+                ? begin().result
+                : CompletableFuture.completedFuture(known);
     }
 
     /** Ends an attempt that is late, or asks again, because the leader may have changed. */
     void tick() {
         Attempt attempt = pending.get();
         if (attempt == null) {
-            if (isCutOff) {
+            if (last != Freshness.CURRENT) {
                 begin();
             }
         } else if (clock.nanos() - attempt.startNanos > PATIENCE_NANOS) {
-            end(attempt, "it has not caught up with a leader within a second");
+            end(attempt, attempt.hasLeader ? Freshness.BEHIND : Freshness.CUT_OFF);
         } else {
             ask(attempt);
         }
@@ -81,16 +86,17 @@ final class CatchUp {
             Target target = attempt.target;
             if (store.applied().index() >= target.index()
                     && group.configuration().index() == target.configurationIndex()) {
-                end(attempt, null);
+                end(attempt, Freshness.CURRENT);
             }
         }
     }
 
     void stop() {
         isStopped = true;
+        last = Freshness.BEHIND;
         Attempt attempt = pending.getAndSet(null);
         if (attempt != null) {
-            attempt.isCurrent.complete(false);
+            attempt.result.complete(Freshness.BEHIND);
         }
     }
 
@@ -98,7 +104,7 @@ final class CatchUp {
         var attempt = new Attempt(clock.nanos());
         Attempt earlier = pending.getAndSet(attempt);
         if (earlier != null) {
-            var _ = attempt.isCurrent.thenAccept(earlier.isCurrent::complete);
+            var _ = attempt.result.thenAccept(earlier.result::complete);
         }
         if (isStopped) {
             stop();
@@ -112,13 +118,14 @@ final class CatchUp {
         long term = group.term();
         String leader = group.leader();
         RaftGroup.Configuration configuration = group.configuration();
-        if (leader == null || configuration.isJoint()) {
-            return;
-        }
         String self = terms.peers().self().id();
         boolean votes = configuration.voters().stream().anyMatch(voter -> voter.id().equals(self));
+        // No leader contacts a newcomer before it is added, so that one looks for a leader itself.
+        if (configuration.isJoint() || (leader == null && votes)) {
+            return;
+        }
         int majority = configuration.voters().size() / 2 + 1;
-        boolean asksAll = !votes || majority > 2 || leader.equals(self);
+        boolean asksAll = !votes || majority > 2 || self.equals(leader);
         var agreeing = new AtomicInteger();
         var readIndex = new AtomicLong(UNKNOWN);
         for (Voter voter : configuration.voters()) {
@@ -133,6 +140,9 @@ final class CatchUp {
             var _ =
                     asked.thenAccept(
                             answer -> {
+                                if (answer.readIndex() >= 0) {
+                                    attempt.hasLeader = true;
+                                }
                                 if (answer.term() != term) {
                                     return;
                                 }
@@ -140,7 +150,7 @@ final class CatchUp {
                                     readIndex.set(answer.readIndex());
                                 } else if (answer.readIndex() == Answer.UNSUPPORTED
                                         && voter.id().equals(leader)) {
-                                    end(attempt, "its leader runs an earlier release");
+                                    end(attempt, Freshness.CUT_OFF);
                                 }
                                 if (agreeing.incrementAndGet() >= majority) {
                                     aim(
@@ -161,22 +171,24 @@ final class CatchUp {
         check();
     }
 
-    /** The problem is null after a success. */
-    private void end(Attempt attempt, @Nullable String problem) {
+    private void end(Attempt attempt, Freshness result) {
         if (!pending.compareAndSet(attempt, null)) {
             return;
         }
-        boolean wasCutOff = isCutOff;
-        isCutOff = problem != null;
-        attempt.isCurrent.complete(problem == null);
-        if (wasCutOff != (problem != null)) {
-            String subject = store.applied().shard() + ": this node's replica serves reads that ";
+        Freshness before = last;
+        last = result;
+        attempt.result.complete(result);
+        if (result != before) {
+            String reads =
+                    switch (result) {
+                        case CURRENT -> "are current again";
+                        case BEHIND -> "are redirected until it has caught up";
+                        case CUT_OFF ->
+                                "may be stale, because no leader of this release has answered within a second";
+                    };
             Problems.logLater(
-                    wasCutOff ? Level.INFO : Level.WARNING,
-                    subject
-                            + (wasCutOff
-                                    ? "are current again"
-                                    : "may be stale, because " + problem));
+                    result == Freshness.CUT_OFF ? Level.WARNING : Level.INFO,
+                    store.applied().shard() + ": reads from this node's replica " + reads);
         }
     }
 }

@@ -113,7 +113,7 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<?> catchUp() {
+    public CompletableFuture<Freshness> catchUp() {
         return catchUp.request();
     }
 

@@ -17,6 +17,7 @@ import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Replica.Freshness;
 import dev.logkv.server.spi.Write;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -112,10 +113,25 @@ class ReplicationTest {
             TestNode follower = followers.get(i % 2);
             cluster.put(0, "version", "v" + i);
 
-            assertThat(follower.replica(0).catchUp().join()).isEqualTo(true);
+            assertThat(follower.replica(0).catchUp().join()).isEqualTo(Freshness.CURRENT);
 
             assertThat(follower.get(0, "version")).isEqualTo(bytes("v" + i));
         }
+    }
+
+    @Test
+    void catchUp_thatCannotApplyWhatItsLeaderHas_isBehindUntilItCan() {
+        TestNode follower = cluster.followers(0).getFirst();
+        ShardReplica replica = follower.shard(0);
+        synchronized (replica.replicaStore()) { // as if its disk hung
+            cluster.put(0, "unapplied", "v");
+
+            cluster.await(() -> replica.catchUp().join() == Freshness.BEHIND);
+        }
+
+        cluster.await(() -> replica.catchUp().join() == Freshness.CURRENT);
+
+        assertThat(follower.get(0, "unapplied")).isEqualTo(bytes("v"));
     }
 
     @Test
@@ -137,18 +153,20 @@ class ReplicationTest {
         TestNode survivor = cluster.followers(0).getFirst();
         List<TestNode> others = cluster.nodes.stream().filter(node -> node != survivor).toList();
         Replica replica = survivor.replica(0);
-        IntSupplier stopped = others.getFirst().replica(0).trackReplication();
+        Replica closed = others.getFirst().replica(0);
+        IntSupplier stopped = closed.trackReplication();
         TestNode.closeAll(others);
+        assertThat(closed.catchUp().join()).isEqualTo(Freshness.BEHIND);
         assertThatThrownBy(stopped::getAsInt).hasMessage("the replica has stopped");
 
         CompletableFuture<?> first = replica.catchUp();
         survivor.skip(Duration.ofSeconds(1));
 
-        assertThat(first.join()).isEqualTo(false);
-        assertThat(replica.catchUp().getNow(null)).isEqualTo(false);
+        assertThat(first.join()).isEqualTo(Freshness.CUT_OFF);
+        assertThat(replica.catchUp().getNow(null)).isEqualTo(Freshness.CUT_OFF);
         others.forEach(TestNode::restart);
         cluster.put(0, "healed", "v");
-        cluster.await(() -> replica.catchUp().join().equals(true));
+        cluster.await(() -> replica.catchUp().join() == Freshness.CURRENT);
         assertThat(survivor.get(0, "healed")).isEqualTo(bytes("v"));
     }
 

@@ -26,9 +26,13 @@ final class FollowerReads {
     private final Set<Client> waiting = new LinkedHashSet<>();
     private boolean isCatchingUp;
 
-    // The number of the last catch-up that has ended: by now, and before the round's snapshot.
+    // The last catch-up that has ended, and its result.
     private long ended;
+    private boolean isBehind;
+
+    // The same, before the round took its snapshot.
     private long endedBeforeRound;
+    private boolean wasBehind;
 
     FollowerReads(Replica replica, Executor loop, AtomicLong begun) {
         this.replica = replica;
@@ -38,6 +42,7 @@ final class FollowerReads {
 
     void beginRound() {
         endedBeforeRound = ended;
+        wasBehind = isBehind;
     }
 
     /**
@@ -57,12 +62,18 @@ final class FollowerReads {
         return true;
     }
 
-    private void catchUp() {
-        long number = begun.incrementAndGet();
-        var _ = replica.catchUp().whenComplete((_, _) -> loop.execute(() -> release(number)));
+    /** Returns whether the leader must serve the reads that the current round does not hold. */
+    boolean isBehind() {
+        return wasBehind;
     }
 
-    private void release(long number) {
+    private void catchUp() {
+        long number = begun.incrementAndGet();
+        var _ = replica.catchUp().thenAccept(result -> loop.execute(() -> release(number, result)));
+    }
+
+    private void release(long number, Replica.Freshness result) {
+        isBehind = result == Replica.Freshness.BEHIND;
         ended = number;
         isCatchingUp = false;
         for (Client client : List.copyOf(waiting)) {

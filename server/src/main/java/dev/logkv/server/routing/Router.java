@@ -134,11 +134,16 @@ final class Router {
         if (lane != null
                 && lane.slots().equals(request.shard())
                 && mayServe(lane, lane.equals(current), client, request)) {
-            boolean waits =
-                    lane.equals(current)
-                            && lane.isFollower()
-                            && lanes.followerReads(shard).hold(client, request);
-            return waits ? null : new Pending(request, lane);
+            if (!lane.equals(current) || !lane.isFollower()) {
+                return new Pending(request, lane);
+            }
+            FollowerReads reads = lanes.followerReads(shard);
+            if (reads.hold(client, request)) {
+                return null;
+            }
+            if (!reads.isBehind()) {
+                return new Pending(request, lane);
+            }
         }
         String moved = leaders.moved(request.slot());
         if (moved != null) {

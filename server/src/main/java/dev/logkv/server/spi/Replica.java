@@ -27,13 +27,9 @@ public interface Replica extends Committer {
      */
     @Nullable Lead beginRound(long millis);
 
-    /**
-     * Brings a follower up to date. The result completes, on any thread, when the store has every
-     * write that was acknowledged before this call, or when no leader could confirm that in time.
-     * Calls do not overlap.
-     */
-    default CompletableFuture<?> catchUp() {
-        return CompletableFuture.completedFuture(true);
+    /** Brings a follower up to date. The result completes on any thread. Calls do not overlap. */
+    default CompletableFuture<Freshness> catchUp() {
+        return CompletableFuture.completedFuture(Freshness.CURRENT);
     }
 
     /** Returns the time of the last applied round, for the reads of a follower. */
@@ -77,4 +73,14 @@ public interface Replica extends Committer {
      *     clocks of most nodes were set back
      */
     record Lead(long epoch, long millis) {}
+
+    /** How a {@link #catchUp} has ended. */
+    enum Freshness {
+        /** The store has every write that was acknowledged before it began. */
+        CURRENT,
+        /** It lacks writes that a leader has, or the replica has stopped. Reads are redirected. */
+        BEHIND,
+        /** No leader has answered in time. The store is read as it is. */
+        CUT_OFF
+    }
 }

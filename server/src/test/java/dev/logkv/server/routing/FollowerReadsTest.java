@@ -4,6 +4,7 @@ import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Replica.Freshness;
 import dev.logkv.server.testing.FakeReplica;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.RespClient;
@@ -31,11 +32,26 @@ class FollowerReadsTest {
         RespClient client = readOnlyClient().sendRaw(command + "\r\n");
         client.flush();
 
-        CompletableFuture<Boolean> catchUp = replica().awaitCatchUp();
+        CompletableFuture<Freshness> catchUp = replica().awaitCatchUp();
         replica().apply(write);
-        catchUp.complete(true);
+        catchUp.complete(Freshness.CURRENT);
 
         assertThat(client.read()).isEqualTo(reply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BEHIND, -MOVED 3300 127.0.0.1:7001", "CUT_OFF, nil"})
+    void read_withoutACatchUp_isRedirectedUnlessNoLeaderAnswers(Freshness result, String reply)
+            throws Exception {
+        unapplied("SET b new");
+        RespClient client = readOnlyClient().sendRaw("GET b\r\n".repeat(3));
+        client.flush();
+
+        replica().awaitCatchUp().complete(result);
+
+        assertThat(client.read(3)).containsOnly(reply);
+        replica().holdCatchUps(false);
+        assertThat(client.run("GET b")).isEqualTo("nil");
     }
 
     @Test
@@ -46,9 +62,9 @@ class FollowerReadsTest {
         assertThat(client.run("GET b")).isEqualTo("+QUEUED");
         client.send("EXEC").flush();
 
-        CompletableFuture<Boolean> catchUp = replica().awaitCatchUp();
+        CompletableFuture<Freshness> catchUp = replica().awaitCatchUp();
         replica().apply(write);
-        catchUp.complete(true);
+        catchUp.complete(Freshness.CURRENT);
 
         assertThat(client.read()).isEqualTo("[new]");
     }
@@ -61,19 +77,19 @@ class FollowerReadsTest {
         Effects write = unapplied("SET b new");
         RespClient client = readOnlyClient().sendRaw("GET b\r\n".repeat(100));
         client.flush();
-        CompletableFuture<Boolean> first = replica().awaitCatchUp();
+        CompletableFuture<Freshness> first = replica().awaitCatchUp();
         long received = receivedBytes();
         client.sendRaw("GET b\r\n".repeat(1_000)).flush();
         while (receivedBytes() < received + 7_000) {
             Thread.onSpinWait();
         }
 
-        first.complete(true);
+        first.complete(Freshness.CURRENT);
         assertThat(client.read(100)).isEqualTo(Collections.nCopies(100, "nil"));
-        CompletableFuture<Boolean> second = replica().awaitCatchUp();
+        CompletableFuture<Freshness> second = replica().awaitCatchUp();
         replica().apply(write);
         replica().holdCatchUps(false);
-        second.complete(true);
+        second.complete(Freshness.CURRENT);
 
         assertThat(client.read(1_000)).containsOnly("new");
     }
@@ -84,15 +100,15 @@ class FollowerReadsTest {
         RespClient early = readOnlyClient();
         RespClient late = readOnlyClient();
         early.send("GET", "b").flush();
-        CompletableFuture<Boolean> first = replica().awaitCatchUp();
+        CompletableFuture<Freshness> first = replica().awaitCatchUp();
         late.send("GET", "b").flush();
         node.client().runUntil("INFO clients", info -> info.contains("parked_clients:2"));
 
-        first.complete(true);
+        first.complete(Freshness.CURRENT);
         assertThat(early.read()).isEqualTo("nil");
-        CompletableFuture<Boolean> second = replica().awaitCatchUp();
+        CompletableFuture<Freshness> second = replica().awaitCatchUp();
         replica().apply(write);
-        second.complete(true);
+        second.complete(Freshness.CURRENT);
 
         assertThat(late.read()).isEqualTo("new");
     }

@@ -39,7 +39,8 @@ public final class FakeReplica implements Replica {
     private volatile CompletableFuture<String> writer = new CompletableFuture<>();
     private volatile long appliedMillis;
     private volatile int followers = 1;
-    private final BlockingQueue<CompletableFuture<Boolean>> catchUps = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CompletableFuture<Freshness>> catchUps =
+            new LinkedBlockingQueue<>();
     private volatile boolean holdsCatchUps;
 
     FakeReplica(int shard) {
@@ -106,8 +107,8 @@ public final class FakeReplica implements Replica {
         holdsCatchUps = holding;
     }
 
-    public CompletableFuture<Boolean> awaitCatchUp() throws InterruptedException {
-        CompletableFuture<Boolean> catchUp = catchUps.poll(30, TimeUnit.SECONDS);
+    public CompletableFuture<Freshness> awaitCatchUp() throws InterruptedException {
+        CompletableFuture<Freshness> catchUp = catchUps.poll(30, TimeUnit.SECONDS);
         assertThat(catchUp).as("a held catch-up").isNotNull();
         return catchUp;
     }
@@ -143,12 +144,12 @@ public final class FakeReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<?> catchUp() {
-        var catchUp = new CompletableFuture<Boolean>();
+    public CompletableFuture<Freshness> catchUp() {
+        var catchUp = new CompletableFuture<Freshness>();
         if (holdsCatchUps) {
             catchUps.add(catchUp);
         } else {
-            catchUp.complete(true);
+            catchUp.complete(Freshness.CURRENT);
         }
         return catchUp;
     }
