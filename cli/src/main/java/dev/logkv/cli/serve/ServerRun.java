@@ -93,7 +93,8 @@ final class ServerRun {
             throws IOException {
         ServerLog.install(context.isDebug());
         boolean isMember = ClusterProvider.isMember(store.directory());
-        if (isMember || given.foundsOrJoins()) {
+        boolean isNode = isMember || given.foundsOrJoins();
+        if (isNode) {
             limitNameCaches(); // before the first lookup
             JitDirectives.addForNode();
         }
@@ -113,9 +114,9 @@ final class ServerRun {
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (given.orElse(WARM_UP, true)) {
-            ServerLog.info(WarmUp.run(run.warmUpOptions(), isMember || given.foundsOrJoins()));
+            ServerLog.info(WarmUp.run(run.warmUpOptions(), isNode));
         }
-        if (isMember || given.foundsOrJoins()) {
+        if (isNode) {
             run.serveNode();
         } else {
             run.serveStore();
