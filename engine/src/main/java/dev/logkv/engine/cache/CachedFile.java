@@ -7,6 +7,7 @@ import java.io.Serial;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,8 +203,18 @@ public final class CachedFile {
         return isResident;
     }
 
-    /** Releases the file's descriptors. Call it when the mapping is closed. Idempotent. */
+    /** Returns the array of a {@link SideArray}, or null. A file of no store has no limit. */
+    <T> @Nullable T allocate(long bytes, boolean isLarge, Supplier<T> factory) {
+        return residency == null
+                ? factory.get()
+                : residency.shared().sideMemory().allocate(id, bytes, isLarge, factory);
+    }
+
+    /** Releases the file's descriptors and memory. Call it with the mapping's close. Idempotent. */
     public void close() {
+        if (residency != null) {
+            residency.shared().sideMemory().release(id);
+        }
         buffered.close();
         direct.close();
     }

@@ -23,6 +23,9 @@ public final class ReadResources {
     /** The block cache takes at most this part of the heap, and of the machine's memory. */
     private static final int PART_OF_HEAP = 8;
 
+    /** The {@link SideArray}s take at most this part of the heap, and half of the budget. */
+    private static final int SIDE_PART_OF_HEAP = 16;
+
     private final long sharedBudget;
     private final ParallelLoads parallel;
 
@@ -43,6 +46,7 @@ public final class ReadResources {
     private long budget;
 
     private final EvictionClock evictions = new EvictionClock();
+    private final SideMemory sideMemory = new SideMemory();
 
     /**
      * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
@@ -66,6 +70,15 @@ public final class ReadResources {
 
     public ParallelLoads parallel() {
         return parallel;
+    }
+
+    /** Returns how long readers have waited for blocks from the disk, in nanoseconds. */
+    public long readNanos() {
+        return readLatency.totalNanos();
+    }
+
+    SideMemory sideMemory() {
+        return sideMemory;
     }
 
     BlockCache blocks() {
@@ -105,6 +118,7 @@ public final class ReadResources {
             store.setScarce(fileBytes > store.pageCacheBytes());
         }
         evictions.resize(pageCacheBytes);
+        sideMemory.limit(Math.min(largestBudget / 2, HEAP_BYTES / SIDE_PART_OF_HEAP));
         if (largestBudget > budget || largestBudget == 0) {
             budget = largestBudget;
             long heapBytes = HEAP_BYTES / PART_OF_HEAP;

@@ -2,7 +2,6 @@ package dev.logkv.engine.cache;
 
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.ReadSink;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The end of a mapped file, whose pages are used so often that they normally stay in the page
@@ -20,8 +19,8 @@ public final class WarmPages {
     private final CachedFile file;
     private final long firstPage;
 
-    /** The epoch of each page's last use. Created when memory becomes scarce. */
-    private int @Nullable [] used;
+    /** The epoch of each page's last use. Without it, each use is checked. */
+    private final SideArray<int[]> used;
 
     /**
      * @param from the offset at which these pages start
@@ -29,6 +28,8 @@ public final class WarmPages {
     public WarmPages(CachedFile file, long from) {
         this.file = file;
         this.firstPage = from >>> PAGE_BITS;
+        long pages = Math.ceilDiv(file.mapping().byteSize(), PAGE_BYTES);
+        this.used = SideArray.ofInts(file, Math.max(0, pages - firstPage));
     }
 
     /** Prepares a range for access through the mapping. */
@@ -39,18 +40,16 @@ public final class WarmPages {
     }
 
     private void requirePages(long from, long to) {
-        int[] epochs = used;
-        if (epochs == null) {
-            long pages = Math.ceilDiv(file.mapping().byteSize(), PAGE_BYTES);
-            epochs = new int[(int) Math.max(0, pages - firstPage)];
-            used = epochs;
-        }
+        int[] epochs = used.get();
         int epoch = file.epoch();
-        long last = Math.min(to - firstPage, epochs.length - 1L);
-        for (long i = Math.max(0, from - firstPage); i <= last; i++) {
-            if (epochs[(int) i] != epoch) {
-                renew(firstPage + i, epoch, epochs[(int) i] == epoch - 1);
-                epochs[(int) i] = epoch;
+        long last = Math.min(to, (file.mapping().byteSize() - 1) >> PAGE_BITS);
+        for (long page = Math.max(from, firstPage); page <= last; page++) {
+            int index = (int) (page - firstPage);
+            if (epochs == null) {
+                renew(page, epoch, false);
+            } else if (epochs[index] != epoch) {
+                renew(page, epoch, epochs[index] == epoch - 1);
+                epochs[index] = epoch;
             }
         }
     }

@@ -91,6 +91,9 @@ public final class PieceSums {
      * @param end may be past the end of the range
      */
     public boolean matches(long start, long end) {
+        if (1 << pieceBits > CHUNK_BYTES) {
+            return start >= Math.min(end, to) || copy(start, end) != null;
+        }
         byte[] scratch = SCRATCH[(int) Thread.currentThread().threadId() & (SCRATCH.length - 1)];
         for (long at = start; at < Math.min(end, to); at = endOfChunk(at)) {
             long stop = Math.min(end, endOfChunk(at));
@@ -134,7 +137,7 @@ public final class PieceSums {
     }
 
     private long endOfChunk(long offset) {
-        return Math.min(to, (offset | (CHUNK_BYTES - 1)) + 1);
+        return Math.min(to, (offset | (Math.max(CHUNK_BYTES, 1 << pieceBits) - 1)) + 1);
     }
 
     private int numberOf(long offset) {

@@ -56,6 +56,10 @@ public final class Histogram {
         return present;
     }
 
+    public long totalNanos() {
+        return totalNanos.get();
+    }
+
     /** Returns a copy of the current histogram. */
     public Latency latency() {
         AtomicLongArray present = counts;

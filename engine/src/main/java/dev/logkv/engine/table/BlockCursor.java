@@ -83,13 +83,11 @@ final class BlockCursor {
 
     /** Moves to a block, with all of its entries left to visit. */
     void enter(int block) {
-        verifyIfScarce(block);
         enter(block, contents.blocks().read(block));
     }
 
     /** Like {@link #enter(int)}; see {@link Blocks#readForScan}. */
     void enterForScan(int block) {
-        verifyIfScarce(block);
         enter(block, contents.blocks().readForScan(block));
     }
 
@@ -120,12 +118,6 @@ final class BlockCursor {
     void enterStub(int block) {
         MemorySegment stub = contents.largeEntries().stub(block);
         enter(stub, 0, (int) stub.byteSize() - EntryLayout.OFFSET_BYTES, 1);
-    }
-
-    private void verifyIfScarce(int block) {
-        if (contents.isMemoryScarce()) {
-            contents.blocks().verifyTrusted(block);
-        }
     }
 
     private void enter(int block, MemorySegment memory) {
@@ -284,7 +276,7 @@ final class BlockCursor {
             long from = start + offset(Math.max(found - 1, 0));
             long to = start + offset(Math.min(found + 1, entries));
             if (!contents.mappedBlocks().confirms(block, from, to)) {
-                contents.blocks().checkStored(block); // the sums have been released
+                contents.blocks().checkStored(block); // memory has become scarce
             }
             return found;
         } catch (IndexOutOfBoundsException outside) {

@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.SideArray;
 import dev.logkv.engine.cache.WarmPages;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockIndex {
 
+    /** The size of a piece if there is no memory for the sums of small ones. */
+    private static final int COARSE_PIECE_BITS = 14;
+
     private final MemorySegment bytes;
     private final long offset;
     private final int blocks;
@@ -29,7 +33,7 @@ final class BlockIndex {
     /** Null unless this index {@linkplain #verifying verifies} each entry that it uses. */
     private final @Nullable Sums sums;
 
-    private record Sums(PieceSums pieces, String name) {}
+    private record Sums(PieceSums pieces, int pieceBytes, String name) {}
 
     /** Null if this index is not read from the mapping of an open table. */
     private final @Nullable WarmPages pages;
@@ -122,12 +126,17 @@ final class BlockIndex {
      *
      * @throws LogKVException.Corruption if the index is already corrupt
      */
-    BlockIndex verifying(TableFooter footer, String name) {
-        PieceSums pieces = new PieceSums(bytes, 0, bytes.byteSize());
+    BlockIndex verifying(CachedFile file, TableFooter footer) {
+        String name = file.name();
+        long size = bytes.byteSize();
+        int[] fine = SideArray.ofInts(file, (size >> PieceSums.PIECE_BITS) + 1).get();
+        int bits = fine != null ? PieceSums.PIECE_BITS : COARSE_PIECE_BITS;
+        int[] known = fine != null ? fine : new int[(int) (size >> bits) + 1];
+        PieceSums pieces = new PieceSums(bytes, 0, size, bits, known, 0);
         while (!pieces.record(actual -> actual == footer.indexChecksum())) {
             verifyAll(footer, name); // throws, with both checksums
         }
-        return new BlockIndex(new Sums(pieces, name), pages, bytes, footer);
+        return new BlockIndex(new Sums(pieces, 1 << bits, name), pages, bytes, footer);
     }
 
     boolean isVerifying() {
@@ -154,9 +163,9 @@ final class BlockIndex {
     /** Prepares a range for access, with the neighbors that its verification would read. */
     private void load(long at, int count) {
         if (pages != null) {
-            long from = at & -PieceSums.PIECE_BYTES;
-            pages.require(
-                    offset + from, ((at + count - 1) | (PieceSums.PIECE_BYTES - 1)) + 1 - from);
+            int piece = sums == null ? 1 : sums.pieceBytes();
+            long from = at & -piece;
+            pages.require(offset + from, ((at + count - 1) | (piece - 1)) + 1 - from);
         }
     }
 

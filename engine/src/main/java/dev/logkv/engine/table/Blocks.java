@@ -1,5 +1,8 @@
 package dev.logkv.engine.table;
 
+import static dev.logkv.engine.table.PartStates.TRUSTED;
+import static dev.logkv.engine.table.PartStates.VERIFIED;
+
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
@@ -30,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * entry in the index}.
  */
 final class Blocks {
-    private static final byte UNTOUCHED = 0;
-    private static final byte TRUSTED = 1;
-    private static final byte VERIFIED = 2;
 
     /** A larger block has a single entry, and is verified in place. */
     static final int COPIED_BYTES_MAX = 64 << 10;
@@ -47,8 +47,8 @@ final class Blocks {
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
-    /** The state of each block. Races are benign: two threads verify the same block. */
-    private final byte[] states;
+    /** Not kept if memory is scarce, because most blocks then come from the disk anyway. */
+    private final PartStates states;
 
     /**
      * @param arePacked whether the compressed blocks are {@link PackedBlock}s
@@ -71,7 +71,7 @@ final class Blocks {
         this.verifiesAlways = index.isVerifying();
         this.trusted = trusted;
         this.cold = cold;
-        this.states = new byte[index.blocks()];
+        this.states = new PartStates(cache, index.blocks());
     }
 
     /**
@@ -113,17 +113,16 @@ final class Blocks {
             return decompressed(block, true);
         }
         MemorySegment bytes = MemorySegment.ofArray(fetch(block)).asReadOnly();
-        if (states[block] != VERIFIED) {
+        if (states.of(block) != VERIFIED) {
             checkEntries(block, bytes);
         }
         return bytes;
     }
 
-    /** Loads just one block into the page cache, and verifies it even if it was trusted so far. */
-    void load(int block) {
+    /** Loads just one block into the page cache. */
+    private void load(int block) {
         index.verifyEntry(block);
         cache.load(index.offset(block), index.storedBytes(block));
-        verifyTrusted(block);
     }
 
     /** Returns whether {@link #readForGet} gains by the cache, and returns a copy. */
@@ -171,33 +170,29 @@ final class Blocks {
         touch(block);
     }
 
-    private void touch(int block) {
-        if (states[block] != UNTOUCHED) {
-            return;
-        }
+    /**
+     * Prepares the use of a block. Trust ends once memory is scarce.
+     *
+     * @return whether this call has verified the block
+     */
+    private boolean touch(int block) {
+        byte state = states.of(block);
+        return state != VERIFIED && (state != TRUSTED || cache.isScarce()) && firstUse(block);
+    }
+
+    private boolean firstUse(int block) {
         boolean isTrusted = trusted.getAsBoolean();
         if (!isTrusted) {
             cold.loadFirst(index.offset(block), index.storedBytes(block));
         }
         if (isTrusted || isCompressed(block)) {
             MappedReads.settle(); // the index is read through the mapping too
-            states[block] = TRUSTED;
-        } else {
-            verify(block);
+            states.set(block, TRUSTED, !cache.isScarce());
+            return false;
         }
-    }
-
-    /**
-     * Verifies an uncompressed block even if it has been trusted so far, unless it is already
-     * verified.
-     *
-     * @throws LogKVException.Corruption if the block is corrupt
-     */
-    void verifyTrusted(int block) {
-        touch(block);
-        if (states[block] != VERIFIED && !isCompressed(block)) {
-            verify(block);
-        }
+        checkStored(block);
+        checkEntries(block, file);
+        return true;
     }
 
     /**
@@ -207,10 +202,7 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkAgain(int block) {
-        boolean wasVerified = states[block] == VERIFIED;
-        touch(block);
-        boolean isJustVerified = !wasVerified && states[block] == VERIFIED;
-        if (!isJustVerified && !isCompressed(block)) {
+        if (!touch(block) && !isCompressed(block)) {
             checkStored(block);
         }
     }
@@ -228,15 +220,10 @@ final class Blocks {
         }
     }
 
-    private void verify(int block) {
-        checkStored(block);
-        checkEntries(block, file);
-    }
-
     private void checkEntries(int block, MemorySegment bytes) {
         EntryLayout.check(bytes, start(block, bytes), index, block, name);
         MappedReads.settle();
-        states[block] = VERIFIED;
+        states.set(block, VERIFIED, !cache.isScarce());
     }
 
     /** See {@link BlockLookup#search}; for a packed block. */
@@ -295,7 +282,7 @@ final class Blocks {
     private MemorySegment decompressed(int block, boolean usesCache) {
         byte[] plain = arePacked ? unpacked(block, usesCache) : decompressedWhole(block, usesCache);
         MemorySegment bytes = MemorySegment.ofArray(plain).asReadOnly();
-        if (states[block] != VERIFIED && !trusted.getAsBoolean()) {
+        if (states.of(block) != VERIFIED && !trusted.getAsBoolean()) {
             checkEntries(block, bytes);
         }
         return bytes;

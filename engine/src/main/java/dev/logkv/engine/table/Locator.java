@@ -1,8 +1,13 @@
 package dev.logkv.engine.table;
 
+import static dev.logkv.engine.table.PartStates.TRUSTED;
+import static dev.logkv.engine.table.PartStates.UNTOUCHED;
+import static dev.logkv.engine.table.PartStates.VERIFIED;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
+import dev.logkv.engine.cache.SideArray;
 import dev.logkv.engine.cache.WarmPages;
 import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
@@ -17,10 +22,6 @@ import java.util.stream.LongStream;
  * race only verifies a page twice.
  */
 final class Locator {
-
-    private static final byte UNTOUCHED = 0;
-    private static final byte TRUSTED = 1;
-    private static final byte VERIFIED = 2;
 
     /** A piece is one line, because a lookup reads no more. */
     private static final int PIECE_BITS = 6;
@@ -38,11 +39,10 @@ final class Locator {
     private final WarmPages warm;
     private final Runnable indexCheck;
 
-    /** The state of each page: {@link #UNTOUCHED}, {@link #TRUSTED} or {@link #VERIFIED}. */
-    private final byte[] states;
+    private final PartStates states;
 
     /** If reads always verify, the sum of each line whose page has matched its checksum. */
-    private final SumArray sums;
+    private final SideArray<int[]> sums;
 
     /**
      * @param trusted whether a page may be used without verification; evaluated on its first use
@@ -66,8 +66,8 @@ final class Locator {
         this.indexCheck = indexCheck;
         this.cold = new ColdPages(cache);
         this.warm = new WarmPages(cache, offset);
-        this.sums = new SumArray(lines);
-        this.states = new byte[(int) LocatorLayout.pages(lines)];
+        this.sums = SideArray.ofInts(cache, lines).large();
+        this.states = new PartStates(cache, LocatorLayout.pages(lines));
     }
 
     LocatorLayout layout() {
@@ -86,7 +86,7 @@ final class Locator {
      */
     long lineOffset(long line) {
         int page = LocatorLayout.page(line);
-        if (states[page] == UNTOUCHED) {
+        if (states.of(page) == UNTOUCHED) {
             firstUse(page);
         }
         return offset + line * LocatorLayout.LINE_BYTES;
@@ -126,7 +126,7 @@ final class Locator {
     /** Adds the home line of a hash to a batch, unless its page has not been used yet. */
     void prefetch(long hash, Touches batch) {
         long line = LocatorLayout.home(hash, lines);
-        if (lines > 0 && states[LocatorLayout.page(line)] != UNTOUCHED) {
+        if (lines > 0 && states.of(LocatorLayout.page(line)) != UNTOUCHED) {
             long at = offset + line * LocatorLayout.LINE_BYTES;
             batch.add(file, at, at + 1, sums.known(), (int) line);
         }
@@ -138,7 +138,8 @@ final class Locator {
         if (cache.isScarce()) {
             indexCheck.run();
             warm.require(pageOffset(page), pageBytes(page));
-            if (states[page] != VERIFIED) { // a trusted page may have been read back from disk
+            // A trusted page may have been read back from disk.
+            if (states.of(page) != VERIFIED) {
                 verify(page);
             }
         }
@@ -184,7 +185,7 @@ final class Locator {
 
     private void firstUse(int page) {
         if (trusted.getAsBoolean()) {
-            states[page] = TRUSTED;
+            states.set(page, TRUSTED, true);
         } else {
             cold.loadFirst(pageOffset(page), pageBytes(page));
             verify(page);
@@ -201,6 +202,6 @@ final class Locator {
                 throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
             }
         }
-        states[page] = VERIFIED;
+        states.set(page, VERIFIED, true);
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.SideArray;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.Touches;
@@ -33,15 +34,16 @@ final class MappedBlocks {
     private final BlockIndex index;
     private final Blocks blocks;
     private final boolean verifiesAlways;
+    private final boolean isPlain;
 
     /**
      * The offset and the length of each block, which spare a lookup a cache miss in the index; 0
-     * until its first use. Empty if the table is compressed. Racing threads store the same value.
+     * until its first use. Racing threads store the same value.
      */
-    private final long[] extents;
+    private final SideArray<long[]> extents;
 
     /** The sums of all pieces. Two blocks may share a piece, so each block adds one more. */
-    private final SumArray sums;
+    private final SideArray<int[]> sums;
 
     /** The mean length of an entry, within limits. */
     private final int likelyBytes;
@@ -52,23 +54,17 @@ final class MappedBlocks {
         this.index = index;
         this.blocks = blocks;
         this.verifiesAlways = index.isVerifying();
-        this.extents =
-                new long[footer.isPacked() || footer.compression() != 0 ? 0 : index.blocks()];
-        this.sums = new SumArray((footer.locatorOffset() >> PieceSums.PIECE_BITS) + index.blocks());
+        this.isPlain = !footer.isPacked() && footer.compression() == 0 && index.blocks() > 0;
+        this.extents = SideArray.ofLongs(cache, index.blocks()).large();
+        long pieces = (footer.locatorOffset() >> PieceSums.PIECE_BITS) + index.blocks();
+        this.sums = SideArray.ofInts(cache, pieces).large();
         long mean = footer.properties().dataBytes() / Math.max(1, footer.properties().entries());
         this.likelyBytes = Math.clamp(mean, HEADER_BYTES_MAX, LIKELY_BYTES_MAX);
     }
 
     /** Returns whether the table is uncompressed, and memory is not scarce. */
     boolean isUsable() {
-        return extents.length > 0 && !cache.isScarce();
-    }
-
-    /** Leaves the memory of the sums to the locators, if memory is scarce. */
-    void releaseIfScarce() {
-        if (cache.isScarce()) {
-            sums.release();
-        }
+        return isPlain && !cache.isScarce();
     }
 
     /** Returns the file offset of a block, after verifying its first use. */
@@ -77,7 +73,8 @@ final class MappedBlocks {
     }
 
     private long extent(int block) {
-        long extent = extents[block];
+        long[] known = extents.known();
+        long extent = known == null ? 0 : known[block];
         return extent != 0 ? extent : firstExtent(block);
     }
 
@@ -87,14 +84,18 @@ final class MappedBlocks {
         long length = Math.min(index.storedBytes(block), LENGTH_MAX);
         long extent = index.offset(block) << LENGTH_BITS | length;
         MappedReads.settle();
-        extents[block] = extent;
+        long[] known = extents.get();
+        if (known != null) {
+            known[block] = extent;
+        }
         return extent;
     }
 
     /** Adds the entry at a place to a batch, if its block has been used before. */
     void prefetch(long place, Touches batch) {
         int block = LocatorLayout.block(place);
-        long extent = place >= 0 && block < extents.length ? extents[block] : 0;
+        long[] known = extents.known();
+        long extent = known != null && place >= 0 && block < known.length ? known[block] : 0;
         if (LocatorLayout.offset(place) < (extent & LENGTH_MAX)) {
             long entry = (extent >>> LENGTH_BITS) + LocatorLayout.offset(place);
             long from = verifiesAlways ? entry & -PieceSums.PIECE_BYTES : entry;

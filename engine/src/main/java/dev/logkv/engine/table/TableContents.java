@@ -83,7 +83,7 @@ final class TableContents {
         TableContents known = verifying;
         if (known == null) {
             file.load(footer.indexOffset(), footer.indexBytes());
-            BlockIndex checked = index.verifying(footer, name);
+            BlockIndex checked = index.verifying(file, footer);
             known = new TableContents(file, footer, checked, compressor, fresh);
             verifying = known;
         }

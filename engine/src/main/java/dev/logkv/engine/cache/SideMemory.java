@@ -1,0 +1,72 @@
+package dev.logkv.engine.cache;
+
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the heap that the {@link SideArray}s of a group of stores take. An array counts until its
+ * file is closed or it is collected. Thread-safe.
+ */
+final class SideMemory {
+
+    /** Large arrays leave the limit divided by this to the others. */
+    private static final int RESERVED_PART = 4;
+
+    private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+
+    // Guarded by this.
+    private final Map<Long, List<Charge>> byFile = new HashMap<>();
+    private long bytesMax;
+    private long bytes;
+
+    private final class Charge extends WeakReference<Object> {
+        private final long file;
+        private final long arrayBytes;
+
+        Charge(Object array, long file, long arrayBytes) {
+            super(array, collected);
+            this.file = file;
+            this.arrayBytes = arrayBytes;
+        }
+    }
+
+    synchronized void limit(long limitBytes) {
+        bytesMax = limitBytes;
+    }
+
+    /** Returns a new array for a file, or null if that would exceed the limit. */
+    synchronized <T> @Nullable T allocate(
+            long file, long arrayBytes, boolean isLarge, Supplier<T> factory) {
+        for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
+            Charge charge = (Charge) gone;
+            List<Charge> others = byFile.get(charge.file);
+            if (others != null && others.remove(charge)) {
+                bytes -= charge.arrayBytes;
+                byFile.remove(charge.file, List.of());
+            }
+        }
+        if (bytes + arrayBytes > bytesMax - (isLarge ? bytesMax / RESERVED_PART : 0)) {
+            return null;
+        }
+        T array = factory.get();
+        Charge charge = new Charge(array, file, arrayBytes);
+        byFile.computeIfAbsent(file, ignored -> new ArrayList<>()).add(charge);
+        bytes += arrayBytes;
+        return array;
+    }
+
+    /** Stops counting the arrays of a file. The collector may not find them for a long time. */
+    synchronized void release(long file) {
+        List<Charge> charges = byFile.remove(file);
+        while (charges != null && !charges.isEmpty()) {
+            bytes -= charges.removeLast().arrayBytes;
+        }
+    }
+}
