@@ -5,6 +5,7 @@ import dev.logkv.engine.compaction.Tree.Compaction;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.Version;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The compaction policy: chooses the next step as a pure function of the version and the {@link
@@ -108,6 +109,27 @@ public final class Picker {
             most = Math.max(most, tree.complete(level).size());
         }
         return debt(most / (2.0 * shape.runsPerLevel()));
+    }
+
+    /**
+     * Returns whether the store is within all its bounds, so that any step can wait: no level is
+     * full, its garbage is tolerated, and it does not lack space.
+     */
+    public boolean canWait(Version version, PickerInput input) {
+        Tree tree = new Tree(version);
+        long bottom = tree.bottomTarget().run();
+        for (int level = 0; level < Version.BOTTOM; level++) {
+            Stream<Run> runs = tree.complete(level).stream();
+            if (runs.filter(run -> run.into() == 0 || run.into() != bottom).count()
+                    >= shape.runsPerLevel()) {
+                return false;
+            }
+        }
+        return runDebt(version) == 0
+                && !input.pressure().isShort()
+                && !input.pressure().wantsSpace()
+                && input.garbage().hidden().isEmpty()
+                && new Reclamation(version, input).toleratesGarbage();
     }
 
     /** Returns the debt for garbage that overwrites produce faster than it is reclaimed. */

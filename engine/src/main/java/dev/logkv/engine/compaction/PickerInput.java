@@ -10,6 +10,8 @@ package dev.logkv.engine.compaction;
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
  * @param scans the number of scans since the last step into the bottom level
+ * @param recentReads the number of scans since the last step of any compaction, with gets counted
+ *     as parts of a scan
  */
 public record PickerInput(
         long nowMillis,
@@ -18,4 +20,5 @@ public record PickerInput(
         LogState log,
         ManualCompaction backlog,
         long freeBytes,
-        long scans) {}
+        long scans,
+        long recentReads) {}

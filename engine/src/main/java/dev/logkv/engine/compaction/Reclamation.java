@@ -95,6 +95,7 @@ final class Reclamation {
         double gain = price * intoBottom.freedBytes() + readGain();
         options.add(new Option(gain, intoBottom.writtenBytes(), steps::intoBottom));
         options.add(flush(price));
+        options.add(newestRuns(steps));
         for (TableMeta table : tree.bottomTables()) {
             TableGarbage.Bytes own = garbage.of(table).own();
             options.add(
@@ -132,10 +133,17 @@ final class Reclamation {
         if (garbageBytes < pressure.floorBytes()) {
             return 0;
         }
-        long tolerated = pressure.orWanted((long) (pressure.share() * liveBytes));
-        return garbageBytes < tolerated
+        return toleratesGarbage()
                 ? 1 / (MARGIN * pressure.share())
-                : Math.min(PRICE_MAX, MARGIN * liveBytes / tolerated);
+                : Math.min(PRICE_MAX, MARGIN * liveBytes / toleratedBytes());
+    }
+
+    boolean toleratesGarbage() {
+        return garbageBytes < Math.max(pressure.floorBytes(), toleratedBytes());
+    }
+
+    private long toleratedBytes() {
+        return pressure.orWanted((long) (pressure.share() * liveBytes));
     }
 
     /**
@@ -149,6 +157,29 @@ final class Reclamation {
         double saved = Math.min(seeks * BYTES_PER_SEEK, pressure.rewriteBytesMax(upperBytes));
         double quiet = pressure.isQuiet() ? upperBytes / pressure.share() : 0;
         return Math.max(seeks * BYTES_PER_SEEK_MIN, saved) + quiet;
+    }
+
+    /**
+     * Returns the compaction of the newest upper runs into the oldest of them, with as many as the
+     * recent reads pay for. It is short, because a full level would wait for it.
+     */
+    private Option newestRuns(Steps steps) {
+        List<Run> upper = tree.underWay().isEmpty() ? tree.upper() : List.of();
+        Option best = new Option(0, 0, Plan.Nothing::new);
+        long cost = 0;
+        for (int i = 0; i < upper.size(); i++) {
+            Run target = upper.get(i);
+            for (TableMeta table : target.tables()) {
+                cost += kept(table, garbage.of(table).shadowed());
+            }
+            double gain = (double) input.recentReads() * i * BYTES_PER_SEEK;
+            if (gain > cost && cost <= pressure.patienceBytes()) {
+                var into = new Plan.Target(target.id(), target.level());
+                var compaction = new Tree.Compaction(upper.subList(0, i), into);
+                best = new Option(gain, cost, () -> steps.of(compaction));
+            }
+        }
+        return best;
     }
 
     /** Returns the balance of a compaction of all upper runs into the bottom level. */

@@ -44,6 +44,9 @@ public final class CompactionTask implements Task {
     /** Polling interval while a flush is being prepared, or a writer waits for one. */
     private static final long SOON_MILLIS = 5;
 
+    /** A further run costs this many gets about as much as it costs one scan. */
+    private static final int GETS_PER_SCAN = 64;
+
     /** A closing store takes steps until it has written as much as this many full ones. */
     private static final int CLOSE_FULL_STEPS = 2;
 
@@ -73,12 +76,16 @@ public final class CompactionTask implements Task {
 
     private final Containment containment;
     private final WriteRate rate;
+    private final ReaderPriority readers;
     private final long openedSequence;
     private @Nullable ManualRun manual;
     private long nextFlushMillis = Long.MIN_VALUE;
 
     /** The number of scans at the last step into the bottom level. */
     private long compactedScans;
+
+    /** The {@link #reads} at the last step of any compaction. */
+    private long compactedReads;
 
     /** The number of scans when the task last considered a long sleep. */
     private long checkedScans;
@@ -110,6 +117,10 @@ public final class CompactionTask implements Task {
         this.rate =
                 new WriteRate(
                         openedSequence, appendedBytes.getAsLong(), context.scheduler().millis());
+        this.readers =
+                new ReaderPriority(
+                        context.scheduler()::millis,
+                        context.tables().residency().shared()::readNanos);
         context.health().onCorruption(this::suspect);
     }
 
@@ -248,11 +259,16 @@ public final class CompactionTask implements Task {
                         mayRoll),
                 manual == null ? ManualCompaction.NONE : manual.backlog(),
                 Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
-                scans() - compactedScans);
+                scans() - compactedScans,
+                reads() - compactedReads);
     }
 
     private long scans() {
         return context.measures().scans().latency().count();
+    }
+
+    private long reads() {
+        return scans() + context.measures().gets().latency().count() / GETS_PER_SCAN;
     }
 
     private long maintain(StepContext step, PickerInput input) throws IOException {
@@ -290,6 +306,10 @@ public final class CompactionTask implements Task {
             }
         }
         if (plan.isStep()) {
+            long pause = run == null && flushAtClose == null ? readers.pauseMillis() : 0;
+            if (pause > 0 && picker.canWait(version, input)) {
+                return Math.min(pause, Pressure.TICK_MILLIS);
+            }
             double debt = Math.max(Picker.garbageDebt(version, input), context.headroom().debt());
             context.throttle().setSpaceDebt(debt);
             return execute(plan, step, input.pressure()) ? AT_ONCE : awaitSpace();
@@ -374,11 +394,16 @@ public final class CompactionTask implements Task {
                 pressure.isQuiet() || manual != null
                         ? step.tools()
                         : step.tools().underLoad(context.diskBudget().tableBytes());
+        readers.beginStep();
         Outcome outcome = tools.compactor().execute(plan, step);
+        readers.endStep();
         if (outcome != null) {
             var ignored = install(outcome.equals(Outcome.NONE) ? null : outcome);
-            if (plan instanceof Plan.OfCompaction done && done.target().level() == Version.BOTTOM) {
-                compactedScans = scans();
+            if (plan instanceof Plan.OfCompaction done) {
+                compactedReads = reads();
+                if (done.target().level() == Version.BOTTOM) {
+                    compactedScans = scans();
+                }
             }
             if (manual != null) {
                 manual.executed(plan, step.version(), outcome);
@@ -456,6 +481,7 @@ public final class CompactionTask implements Task {
         manual = null;
         flushAtClose = flush;
         compactedScans = scans();
+        compactedReads = reads();
         DiskBudget budget = context.diskBudget();
         Pressure pressure = Pressure.atFullSpeed(budget.longestSegmentBytes());
         long bytesMax = CLOSE_FULL_STEPS * budget.tools().shape().stepBytes();

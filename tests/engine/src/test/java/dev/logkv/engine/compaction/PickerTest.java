@@ -125,8 +125,68 @@ final class PickerTest {
                         TreeFixture.NO_LOG,
                         ManualCompaction.NONE,
                         Long.MAX_VALUE,
-                        500);
+                        500,
+                        0);
         assertThat(tree.picker.pick(tree.version, input)).isEqualTo(new Plan.Nothing());
+    }
+
+    @Test
+    void pick_readsOfSmallUpperRuns_compactThemIntoTheOldest() throws IOException {
+        tree.close();
+        tree = new TreeFixture(100, 2);
+        bottomOf(2_000);
+        flushEnds(2_000);
+        long oldest = tree.version.runs().getFirst().id();
+        flushEnds(2_000);
+        flushEnds(2_000);
+        assertThat(pickAfter(0)).isEqualTo(new Plan.Nothing());
+
+        long[] snapshots = {sequence};
+        PickerInput read =
+                tree.input(snapshots, 0, false, ManualCompaction.NONE, Long.MAX_VALUE, 20);
+        assertThat(((Plan.Merge) tree.step(read, snapshots)).target().run()).isEqualTo(oldest);
+        assertThat(tree.version.runs()).hasSize(2);
+        assertThat(pickAfter(20)).isEqualTo(new Plan.Nothing());
+    }
+
+    @Test
+    void canWait_compactionIntoTheBottom_onlyUntilALevelIsFull() throws IOException {
+        beginCompactionIntoTheBottom();
+        assertThat(canWait(input(ManualCompaction.NONE, true))).isTrue();
+        flush(0, 10);
+        flush(0, 10);
+        assertThat(canWait(input(ManualCompaction.NONE, true))).isFalse();
+    }
+
+    @Test
+    void canWait_tooMuchGarbageOrTooLittleSpace_isFalse() throws IOException {
+        bottomOf(1_000);
+        flush(1_000, 500);
+        long[] newest = {Long.MAX_VALUE};
+        PickerInput clean = tree.input(newest, 0, true, ManualCompaction.NONE, Long.MAX_VALUE, 0);
+        assertThat(canWait(clean)).isTrue();
+        for (Pressure pressure :
+                List.of(
+                        new Pressure(1, 0, 0, true, 0, 0),
+                        new Pressure(1, 0, 0, false, 1 << 20, 0),
+                        new Pressure(1, 0, 0, false, 0, 1 << 20))) {
+            var input =
+                    new PickerInput(
+                            0,
+                            UNMEASURED,
+                            pressure,
+                            TreeFixture.NO_LOG,
+                            ManualCompaction.NONE,
+                            0,
+                            0,
+                            0);
+            assertThat(canWait(input)).isFalse();
+        }
+
+        bottomOf(1_500);
+        flush(0, 600);
+        assertThat(canWait(tree.input(newest, 0, true, ManualCompaction.NONE, Long.MAX_VALUE, 0)))
+                .isFalse();
     }
 
     @Test
@@ -222,6 +282,10 @@ final class PickerTest {
         }
     }
 
+    private boolean canWait(PickerInput input) {
+        return tree.picker.canWait(tree.version, input);
+    }
+
     /** Compacts part of level 0 into the bottom level. */
     private void beginCompactionIntoTheBottom() throws IOException {
         bottomOf(200);
@@ -288,7 +352,7 @@ final class PickerTest {
     private PickerInput input(ManualCompaction backlog, boolean idle) {
         Pressure pressure = new Pressure(1, idle ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
         return new PickerInput(
-                0, UNMEASURED, pressure, TreeFixture.NO_LOG, backlog, Long.MAX_VALUE, 0);
+                0, UNMEASURED, pressure, TreeFixture.NO_LOG, backlog, Long.MAX_VALUE, 0, 0);
     }
 
     private Plan pickAfter(long scans) {

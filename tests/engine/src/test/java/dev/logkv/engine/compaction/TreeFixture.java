@@ -144,7 +144,8 @@ final class TreeFixture implements AutoCloseable {
                         WorkControl.neverCancelled());
         Pressure pressure =
                 new Pressure(shape.tableBytes(), isQuiet ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
-        return new PickerInput(nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans);
+        return new PickerInput(
+                nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans, scans);
     }
 
     /** Runs a manual compaction until nothing is left to do, and returns its plans. */
