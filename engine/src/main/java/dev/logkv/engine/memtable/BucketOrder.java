@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key order of one bucket in a memtable. The writer only records which spans of consecutive
- * entries belong to the bucket. A scan sorts the entries that arrived since the previous scan, and
- * inserts them into a copy-on-write tree.
+ * entries belong to the bucket. A scan, or a task on its behalf, sorts the entries that have
+ * arrived since, and inserts them into a copy-on-write tree.
  *
  * <p>One thread writes, and any number scan. Only scans that have something to sort take the lock.
  */
@@ -24,10 +24,15 @@ final class BucketOrder {
      *
      * @param end the tree contains the bucket's entries before this entry number
      * @param nextSpan the index in {@link #bounds} of the first span that may have later entries
+     * @param entries the number of those entries
+     * @param bytes the heap that the tree takes
      */
-    private record Tree(@Nullable KeyNode root, int end, int nextSpan) {}
+    private record Tree(@Nullable KeyNode root, int end, int nextSpan, int entries, long bytes) {}
 
-    private static final Tree EMPTY = new Tree(null, 0, 0);
+    private static final Tree EMPTY = new Tree(null, 0, 0, 0, 0);
+
+    /** Inserting an entry costs about as much as sorting this many into a new tree. */
+    private static final int INSERTION_COST = 4;
 
     final int bucket;
 
@@ -70,41 +75,52 @@ final class BucketOrder {
         return isComplete ? known.root() : sortUpTo(end, entries);
     }
 
+    /** Returns how many of the bucket's entries before a number are not in the tree. */
+    int unsorted(int end) {
+        Tree known = tree;
+        int count = boundCount.getAcquire();
+        int[] spans = bounds;
+        int size = 0;
+        for (int span = known.nextSpan(); span < count && spans[span] < end; span += 2) {
+            int to = span + 1 < count ? Math.min(spans[span + 1], end) : end;
+            size += Math.max(0, to - Math.max(spans[span], known.end()));
+        }
+        return size;
+    }
+
     private synchronized @Nullable KeyNode sortUpTo(int end, Supplier<EntryTable> entrySource) {
         Tree known = tree;
         if (known.end() >= end) {
             return known.root();
         }
+        int added = unsorted(end);
+        Tree kept = added > known.entries() / INSERTION_COST ? EMPTY : known;
+        int[] numbers = new int[known.entries() + added - kept.entries()];
         int count = boundCount.getAcquire();
         int[] spans = bounds;
-        int[] numbers = {};
         int size = 0;
-        int span = known.nextSpan();
+        int span = kept.nextSpan();
         for (; span < count && spans[span] < end; span += 2) {
             int spanEnd = span + 1 < count ? spans[span + 1] : Integer.MAX_VALUE;
-            int from = Math.max(spans[span], known.end());
-            int length = Math.min(spanEnd, end) - from;
-            if (size + length > numbers.length) {
-                numbers = Arrays.copyOf(numbers, Math.max(size + length, 2 * size));
-            }
-            for (int i = 0; i < length; i++) {
-                numbers[size++] = from + i;
+            for (int i = Math.max(spans[span], kept.end()); i < Math.min(spanEnd, end); i++) {
+                numbers[size++] = i;
             }
             if (spanEnd > end) {
                 break;
             }
         }
-        KeyNode root = known.root();
+        KeyNode root = kept.root();
+        long treeBytes = kept.bytes();
         if (size > 0) {
             EntryTable entries = entrySource.get();
-            numbers = size == numbers.length ? numbers : Arrays.copyOf(numbers, size);
             entries.verifyKeysOnce(numbers);
-            TreeUpdate update = new TreeUpdate(entries, EntrySorter.sort(entries, numbers));
+            TreeUpdate update = new TreeUpdate(entries, numbers);
             root = update.applyTo(root);
             MappedReads.settle(); // an order made from unreadable keys must not be kept
-            bytes.addAndGet(update.addedBytes());
+            treeBytes += update.addedBytes();
         }
-        tree = new Tree(root, end, span);
+        tree = new Tree(root, end, span, known.entries() + added, treeBytes);
+        bytes.addAndGet(treeBytes - known.bytes());
         return root;
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.memtable;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,6 +45,10 @@ final class BucketOrders {
 
     @Nullable BucketOrder of(int bucket) {
         return byBucket.get(bucket);
+    }
+
+    Collection<BucketOrder> all() {
+        return byBucket.values();
     }
 
     /** Returns the approximate heap usage, in bytes. */

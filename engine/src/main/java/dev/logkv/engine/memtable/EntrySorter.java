@@ -75,27 +75,26 @@ final class EntrySorter {
     /** Whether the keys of that group are in more than one bucket. */
     private boolean bucketsDiffer;
 
-    private EntrySorter(EntryTable entries, int[] numbers) {
+    private EntrySorter(EntryTable entries, int[] numbers, int count) {
         this.log = entries.log();
         this.entries = entries;
         this.numbers = numbers;
-        this.windows = new long[numbers.length];
-        this.nextFree = new int[numbers.length > SMALL_GROUP ? BYTE_VALUES : 0];
+        this.windows = new long[count];
+        this.nextFree = new int[count > SMALL_GROUP ? BYTE_VALUES : 0];
     }
 
-    /** Sorts entry numbers in place, and returns them. */
-    static int[] sort(EntryTable entries, int[] numbers) {
-        if (numbers.length > FEW) {
-            new EntrySorter(entries, numbers).sort();
-        } else if (numbers.length > 1) {
-            sortFew(entries, numbers);
+    /** Sorts the first entry numbers of an array in place. */
+    static void sort(EntryTable entries, int[] numbers, int count) {
+        if (count > FEW) {
+            new EntrySorter(entries, numbers, count).sort(count);
+        } else if (count > 1) {
+            sortFew(entries, numbers, count);
         }
-        return numbers;
     }
 
-    private static void sortFew(EntryTable entries, int[] numbers) {
+    private static void sortFew(EntryTable entries, int[] numbers, int count) {
         Operation inserted = new Operation();
-        for (int i = 1; i < numbers.length; i++) {
+        for (int i = 1; i < count; i++) {
             int number = numbers[i];
             entries.read(number, inserted);
             int at = i;
@@ -114,14 +113,14 @@ final class EntrySorter {
         }
     }
 
-    private void sort() {
+    private void sort(int count) {
         // Usually all entries are in one bucket. Starting with the key's first window then saves a
         // pass over the log.
-        long first = loadWindows(0, numbers.length, 0);
+        long first = loadWindows(0, count, 0);
         if (bucketsDiffer) {
-            push(0, numbers.length, BUCKET_DEPTH);
+            push(0, count, BUCKET_DEPTH);
         } else {
-            sortByWindow(0, numbers.length, 0, 0, first);
+            sortByWindow(0, count, 0, 0, first);
         }
         while (stackSize > 0) {
             stackSize -= 3;

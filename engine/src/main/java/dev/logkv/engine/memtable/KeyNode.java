@@ -1,6 +1,7 @@
 package dev.logkv.engine.memtable;
 
 import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
@@ -9,11 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable node of a B+tree over the keys of one bucket in a memtable.
+ * A copy-on-write node of a B+tree over the keys of one bucket in a memtable.
  *
  * <p>A leaf has one slot per key, with the number of the key's newest entry. An inner node has one
  * slot per child, with an entry on the child's first key. The keys stay in the log. To spare most
  * reads there, a node stores the prefix that its keys share, and each slot the four bytes after it.
+ * Its first search reads those from the log, so that building a tree reads no key. Thread-safe.
  *
  * <p>An inner node's first child also receives all smaller keys, so its slot is no lower bound.
  */
@@ -24,10 +26,11 @@ final class KeyNode {
     /** Longer common prefixes are cut, which bounds a node's size. */
     private static final int PREFIX_BYTES_MAX = 1024;
 
-    /** Approximate heap bytes of a node with empty arrays, and its parent's reference. */
-    private static final int OBJECT_BYTES = 80;
+    /** Approximate heap bytes of a node without slots, and its parent's reference. */
+    private static final int OBJECT_BYTES = 96;
 
-    private final byte[] prefix;
+    /** Null until the slots have their key bytes. Racing threads store the same values. */
+    private volatile byte @Nullable [] prefix;
 
     /** Four key bytes in the high half, the entry number in the low half. */
     final long[] slots;
@@ -42,7 +45,11 @@ final class KeyNode {
     final int keys;
 
     private KeyNode(
-            byte[] prefix, long[] slots, KeyNode @Nullable [] children, int newest, int keys) {
+            byte @Nullable [] prefix,
+            long[] slots,
+            KeyNode @Nullable [] children,
+            int newest,
+            int keys) {
         this.keys = keys;
         this.prefix = prefix;
         this.slots = slots;
@@ -51,37 +58,42 @@ final class KeyNode {
     }
 
     /**
-     * Builds a node from the keys in the log.
-     *
-     * @param slots with entry numbers in key order; they are completed and kept
+     * @param slots entry numbers in key order; the array is kept
      */
-    static KeyNode of(long[] slots, KeyNode @Nullable [] children, EntryTable entries) {
-        entries.touch(slots, 0, slots.length);
-        MemorySegment log = entries.log();
-        Operation first = entries.read((int) slots[0], new Operation());
-        Operation last = entries.peek((int) slots[slots.length - 1]);
-        int common =
-                Keys.commonBytes(
-                        log,
-                        first.keyOffset(),
-                        Math.min(first.keyBytes(), PREFIX_BYTES_MAX),
-                        log,
-                        last.keyOffset(),
-                        last.keyBytes());
+    static KeyNode of(long[] slots, KeyNode @Nullable [] children) {
         int newest = 0;
         int keys = 0;
         for (int i = 0; i < slots.length; i++) {
-            int number = (int) slots[i];
-            Operation key = entries.peek(number);
-            slots[i] =
-                    slot(
-                            Keys.prefix(log, key.keyOffset() + common, key.keyBytes() - common),
-                            number);
-            newest = Math.max(newest, children == null ? number : children[i].newest);
+            newest = Math.max(newest, children == null ? (int) slots[i] : children[i].newest);
             keys += children == null ? 1 : children[i].keys;
         }
-        return new KeyNode(
-                Bytes.copy(log, first.keyOffset(), common), slots, children, newest, keys);
+        return new KeyNode(null, slots, children, newest, keys);
+    }
+
+    private byte[] readKeys(EntryTable entries) {
+        entries.touch(slots, 0, slots.length);
+        MemorySegment log = entries.log();
+        int last = slots.length - 1;
+        long[] offsets = new long[last + 1];
+        int[] lengths = new int[last + 1];
+        for (int i = 0; i <= last; i++) {
+            Operation key = entries.peek(number(i));
+            offsets[i] = key.keyOffset();
+            lengths[i] = key.keyBytes();
+        }
+        int firstBytes = Math.min(lengths[0], PREFIX_BYTES_MAX);
+        int common =
+                Keys.commonBytes(log, offsets[0], firstBytes, log, offsets[last], lengths[last]);
+        long[] completed = new long[last + 1];
+        for (int i = 0; i <= last; i++) {
+            completed[i] =
+                    slot(Keys.prefix(log, offsets[i] + common, lengths[i] - common), number(i));
+        }
+        byte[] shared = Bytes.copy(log, offsets[0], common);
+        MappedReads.settle(); // bytes of unreadable keys must not be kept
+        System.arraycopy(completed, 0, slots, 0, slots.length);
+        prefix = shared;
+        return shared;
     }
 
     /** Returns a copy of this leaf with new slots, each from this leaf or from {@link #slotFor}. */
@@ -112,18 +124,21 @@ final class KeyNode {
         return (int) slots[index];
     }
 
+    /** Call it only after a {@link #search}. */
     boolean sharesPrefix(byte[] key) {
-        return compareToPrefix(key) == 0;
+        return compareToPrefix(key, Objects.requireNonNull(prefix)) == 0;
     }
 
     /** Returns the slot for a key that {@linkplain #sharesPrefix shares the prefix}. */
     long slotFor(byte[] key, int number) {
-        return slot(Keys.prefix(key, prefix.length), number);
+        return slot(Keys.prefix(key, Objects.requireNonNull(prefix).length), number);
     }
 
     /** Returns the index of a key, or the bitwise complement of the index at which it belongs. */
     int search(byte[] key, EntryTable entries) {
-        int outside = compareToPrefix(key);
+        byte[] known = this.prefix;
+        byte[] prefix = known != null ? known : readKeys(entries);
+        int outside = compareToPrefix(key, prefix);
         if (outside != 0) {
             return outside < 0 ? ~0 : ~slots.length;
         }
@@ -169,10 +184,10 @@ final class KeyNode {
 
     /** Returns the approximate heap usage without the children, in bytes. */
     long bytes() {
-        return OBJECT_BYTES + prefix.length + (long) slots.length * Long.BYTES;
+        return OBJECT_BYTES + (long) slots.length * Long.BYTES;
     }
 
-    private int compareToPrefix(byte[] key) {
+    private static int compareToPrefix(byte[] key, byte[] prefix) {
         return Arrays.compareUnsigned(
                 key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length);
     }

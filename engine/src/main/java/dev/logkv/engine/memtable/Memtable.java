@@ -15,6 +15,7 @@ import dev.logkv.engine.entry.SkippingCursor;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p><b>Key order.</b> The hash table is unordered, so puts do not pay for sorting. {@link
- * BucketOrder} sorts on demand, on the scanning thread, and only published entries.
+ * BucketOrder} sorts on demand, on the calling thread, and only published entries.
  *
  * <p>After {@link #close}, or once the segment is unmapped, every access throws {@code
  * IllegalStateException}.
@@ -299,6 +300,28 @@ public final class Memtable implements AutoCloseable {
         return root == null
                 ? null
                 : new TreeCursor(root, table(verifier), versions, firstSequence, numberEnd, range);
+    }
+
+    /**
+     * Sorts the entries of one bucket ahead of its next scan, if more than a number are unsorted.
+     * Otherwise like {@link #scan}.
+     *
+     * @param isWanted tests whether a bucket may be sorted
+     * @return false if there is no such bucket
+     */
+    public boolean sortAhead(
+            IntPredicate isWanted,
+            int unsortedMax,
+            long sequenceMax,
+            @Nullable LogVerifier verifier) {
+        int numberEnd = numberEnd(sequenceMax);
+        for (BucketOrder order : orders.all()) {
+            if (isWanted.test(order.bucket) && order.unsorted(numberEnd) > unsortedMax) {
+                var ignored = tree(order.bucket, numberEnd, verifier);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Estimates the entries in a key range, which is cut off at the end of its first bucket. */

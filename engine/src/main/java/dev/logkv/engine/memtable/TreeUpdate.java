@@ -4,12 +4,13 @@ import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inserts a sorted batch of entries into a memtable's copy-on-write B+tree of {@link KeyNode}s. It
- * copies each affected node once and leaves the old tree intact for its readers.
+ * Sorts a batch of entries into a memtable's copy-on-write B+tree of {@link KeyNode}s. It copies
+ * each affected node once and leaves the old tree intact for its readers.
  */
 final class TreeUpdate {
 
@@ -31,20 +32,32 @@ final class TreeUpdate {
     private long addedBytes;
 
     /**
-     * @param sorted entry numbers in internal order; overwritten here
+     * @param numbers ascending entry numbers; overwritten here
      */
-    TreeUpdate(EntryTable entries, int[] sorted) {
+    TreeUpdate(EntryTable entries, int[] numbers) {
         this.entries = entries;
-        this.batch = sorted;
-        int size = 0;
-        int olderVersion = -1;
-        for (int number : sorted) {
-            if (number != olderVersion) {
-                batch[size++] = number;
+        this.batch = numbers;
+        this.batchSize = keepNewest(numbers);
+        EntrySorter.sort(entries, numbers, batchSize);
+    }
+
+    /** Moves the newest entry of each key to the front, and returns how many there are. */
+    private int keepNewest(int[] numbers) {
+        int first = numbers[0];
+        BitSet replaced = new BitSet();
+        for (int number : numbers) {
+            int older = entries.previous(number);
+            if (older >= first) {
+                replaced.set(older - first);
             }
-            olderVersion = entries.previous(number);
         }
-        this.batchSize = size;
+        int size = 0;
+        for (int number : numbers) {
+            if (!replaced.get(number - first)) {
+                numbers[size++] = number;
+            }
+        }
+        return size;
     }
 
     /** Returns the root of the updated tree. */
@@ -151,7 +164,7 @@ final class TreeUpdate {
                 slots[slot] = numberAt.applyAsInt(from + slot);
             }
             KeyNode[] part = children == null ? null : Arrays.copyOfRange(children, from, to);
-            nodes[i] = KeyNode.of(slots, part, entries);
+            nodes[i] = KeyNode.of(slots, part);
             from = to;
         }
         return counted(nodes);

@@ -47,6 +47,7 @@ public final class ReadPath {
     private final PointReads reads;
     private final Health health;
     private final Leaks leaks;
+    private final ScanSorter sorter;
     private final InstantSource clock;
     private final Measures measures;
     private final Meter gets;
@@ -64,6 +65,7 @@ public final class ReadPath {
             PointReads reads,
             Health health,
             Leaks leaks,
+            ScanSorter sorter,
             InstantSource clock,
             Measures measures,
             Residency residency,
@@ -74,6 +76,7 @@ public final class ReadPath {
         this.reads = reads;
         this.health = health;
         this.leaks = leaks;
+        this.sorter = sorter;
         this.clock = clock;
         this.measures = measures;
         this.gets = measures.gets();
@@ -88,6 +91,7 @@ public final class ReadPath {
         this.reads = other.reads;
         this.health = other.health;
         this.leaks = other.leaks;
+        this.sorter = other.sorter;
         this.clock = other.clock;
         this.measures = other.measures;
         this.gets = other.gets;
@@ -429,6 +433,7 @@ public final class ReadPath {
         health.checkReadable();
         int measured = leaks == null ? 0 : measures.scans().next();
         long began = measured == 0 ? 0 : System.nanoTime();
+        sorter.beforeScan(keys.bucket(), verifies);
         SkipHints hints = fork == null ? state.view().hints : fork;
         Gaps gaps = hints.gaps();
         View view = state.pin();

@@ -20,6 +20,7 @@ import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.PointReads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.read.ScanSorter;
 import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.table.Compressors;
@@ -84,6 +85,7 @@ final class StoreAssembly {
     private final Signal toReclaim = new Signal();
     private final Signal toCompaction = new Signal();
     private final Signal toFlush = new Signal();
+    private final Signal toSort = new Signal();
     private final Signal toScrub = new Signal();
 
     StoreAssembly(
@@ -142,6 +144,7 @@ final class StoreAssembly {
                         recovered.nextSequence() - 1,
                         toReclaim);
         state.onUpdate(view -> tables.residency().updateMemtables(view.memoryBytes()));
+        ScanSorter sorter = new ScanSorter(state, toSort);
         PointReads reads = new PointReads();
         Measures measures = new Measures(directory.path().toString());
         Leaks leaks = new Leaks(scheduler, events);
@@ -219,7 +222,8 @@ final class StoreAssembly {
                         toSync,
                         toFlush,
                         toCompaction,
-                        toRebuild);
+                        toRebuild,
+                        sorter);
         WritePath writePath =
                 new WritePath(
                         writeLock,
@@ -309,6 +313,7 @@ final class StoreAssembly {
                                 reads,
                                 health,
                                 leaks,
+                                sorter,
                                 environment.expiryClock(options),
                                 measures,
                                 tables.residency(),
@@ -349,6 +354,7 @@ final class StoreAssembly {
                 parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
             } else {
                 start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
+                parts.supervisor().supervise("sort", sorter, toSort);
                 startScrub(parts.supervisor(), context);
             }
         } catch (Throwable failure) {

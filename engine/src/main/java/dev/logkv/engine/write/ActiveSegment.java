@@ -12,6 +12,7 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadState;
+import dev.logkv.engine.read.ScanSorter;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.write.SegmentSupply.Purpose;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class ActiveSegment {
     private final Signal flush;
     private final Signal compaction;
     private final Signal ahead;
+    private final ScanSorter sorter;
 
     /** The segment offset at which the next check is due. */
     private long checkAt;
@@ -104,7 +106,8 @@ public final class ActiveSegment {
             Signal sync,
             Signal flush,
             Signal compaction,
-            Signal ahead) {
+            Signal ahead,
+            ScanSorter sorter) {
         this.lock = lock;
         this.log = log;
         this.appender = appender;
@@ -122,6 +125,7 @@ public final class ActiveSegment {
         this.flush = flush;
         this.compaction = compaction;
         this.ahead = ahead;
+        this.sorter = sorter;
         this.prepareAt = prepareAt(log.active());
         this.paceAt = log.active().usedBytes() + Throttle.PACE_BYTES;
         this.aheadAt = log.active().usedBytes() + PagePrefaulter.STEP_BYTES;
@@ -200,6 +204,7 @@ public final class ActiveSegment {
                 ahead.send();
             }
             syncedWritesAhead = syncedWrites;
+            sorter.afterWrites();
         }
         checkAt = Math.min(prepareAt, Math.min(paceAt, used + CHECK_BYTES));
         return filled;

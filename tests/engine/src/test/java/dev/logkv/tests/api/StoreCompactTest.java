@@ -58,24 +58,23 @@ final class StoreCompactTest {
         for (int i = 0; i < 5 * KEYS; i++) {
             put();
         }
-        // Let the next segment become ready. A writer that waits for it holds the write lock, and
-        // here all writers share one thread.
-        store.scheduler().advance(100);
         int putsMax = 40_000;
         int[] puts = {0};
+        // All threads are one here, so the writer must not run while compact has the write lock.
+        boolean[] hasSealed = {false};
         Scheduler.Worker writer =
                 store.scheduler()
                         .start(
                                 "writer",
                                 () -> {
-                                    for (int i = 0; i < 20; i++) {
+                                    for (int i = 0; i < 20 && hasSealed[0]; i++) {
                                         put();
+                                        puts[0]++;
                                     }
-                                    puts[0] += 20;
                                     return puts[0] < putsMax ? 0 : Scheduler.UNTIL_WOKEN;
                                 });
-        db.compact();
-        assertThat(puts[0]).isLessThan(putsMax / 4);
+        db.compactAll((done, total) -> hasSealed[0] = true);
+        assertThat(puts[0]).isBetween(1, putsMax / 4);
         writer.stop();
     }
 

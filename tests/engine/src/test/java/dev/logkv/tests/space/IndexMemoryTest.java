@@ -2,6 +2,7 @@ package dev.logkv.tests.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
@@ -89,6 +90,34 @@ class IndexMemoryTest {
 
             assertThat(db.stats().tree().flushes()).isLessThan(15);
         }
+    }
+
+    /** The key order takes about 11 bytes for each key, which shows whether it has been made. */
+    @Test
+    void burstOfWrites_isSortedAheadOnlyInAScannedBucket() {
+        SimulatedStore store =
+                SimulatedStore.open(
+                        SimulatedFileSystem.inMemory(), Options.defaults(), 1, new VirtualClock());
+        try (LogKV db = store.db()) {
+            Bucket scanned = db.bucket("scanned");
+            Bucket other = db.bucket("other");
+            assertThat(scanned.first()).isNull();
+            for (int i = 0; i < 130_000; i++) {
+                scanned.put(key(i), new byte[16]);
+                other.put(key(i), new byte[16]);
+            }
+            store.scheduler().runUntilIdle();
+
+            long unsorted = bytesSortedByAScan(db, other);
+            assertThat(unsorted).isGreaterThan(500_000);
+            assertThat(bytesSortedByAScan(db, scanned)).isLessThan(unsorted / 2);
+        }
+    }
+
+    private static long bytesSortedByAScan(LogKV db, Bucket bucket) {
+        long before = db.stats().indexBytes();
+        assertThat(bucket.first()).isNotNull();
+        return db.stats().indexBytes() - before;
     }
 
     private static LogKV open(long memoryBudget) {
