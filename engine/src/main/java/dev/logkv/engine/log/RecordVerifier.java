@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies an operation by the checksum of its record. A long record is read only once, and then
- * has {@link PieceSums}, so reading one operation of a large batch does not cost the whole batch.
+ * Verifies an operation by the checksum of its record. A long record gets {@link PieceSums} at its
+ * second use, so that later reads of one operation of a large batch do not cost the whole batch.
  * Thread-safe; a race only reads a record twice.
  */
 public final class RecordVerifier implements LogVerifier {
@@ -36,6 +36,12 @@ public final class RecordVerifier implements LogVerifier {
      * until there are any.
      */
     private volatile @Nullable PieceSums[] directory = {};
+
+    /**
+     * A bit for each {@link #LONG_BYTES}: whether the long record that starts there has been used.
+     * Many are used only once, and their sums would be garbage in the old generation.
+     */
+    private volatile long[] used = {};
 
     RecordVerifier(MemorySegment bytes, SegmentHeader header) {
         this.bytes = bytes;
@@ -183,7 +189,7 @@ public final class RecordVerifier implements LogVerifier {
     private boolean matches(long record, long end, boolean needsAll) {
         long from = record + RecordFormat.LENGTH;
         int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
-        if (needsAll || end - from < LONG_BYTES) {
+        if (needsAll || end - from < LONG_BYTES || isFirstUse(from)) {
             int crc = StoredChecksum.of(bytes, from, end - from);
             return RecordEncoder.checksum(crc, seed, record) == stored;
         }
@@ -193,6 +199,18 @@ public final class RecordVerifier implements LogVerifier {
             keep(sums, from, end);
         }
         return matches;
+    }
+
+    private boolean isFirstUse(long from) {
+        long[] bits = used;
+        if (bits.length == 0) {
+            bits = new long[(int) (bytes.byteSize() / LONG_BYTES / Long.SIZE) + 1];
+            used = bits;
+        }
+        int bit = (int) (from / LONG_BYTES);
+        boolean isFirst = (bits[bit / Long.SIZE] & 1L << bit) == 0;
+        bits[bit / Long.SIZE] |= 1L << bit;
+        return isFirst;
     }
 
     private void keep(PieceSums sums, long from, long to) {
