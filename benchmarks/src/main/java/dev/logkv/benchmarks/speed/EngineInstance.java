@@ -35,6 +35,9 @@ final class EngineInstance implements Instance {
     /** The store for reads has this many small runs above its oldest one. */
     private static final int NEWER_RUNS = 3;
 
+    /** As many as the other workloads of YCSB leave, and fewer than a quiet store compacts. */
+    private static final int YCSB_RUNS = 5;
+
     /** With much larger ones, the engine compacts the store as soon as it is quiet. */
     private static final int PART_OF_NEWER_RUN = 40;
 
@@ -71,6 +74,10 @@ final class EngineInstance implements Instance {
             Trees.copy(setup.shared(), directory);
         }
         worker = launch(setup.jvmOptions(), directory, step == Step.PUT ? 0 : entries);
+        for (int run = NEWER_RUNS; step == Step.SCAN_AND_INSERT && run < YCSB_RUNS; run++) {
+            worker.run(Step.PUT, entries / PART_OF_NEWER_RUN);
+            worker.run(Step.FLUSH, 0);
+        }
         settle();
     }
 

@@ -46,7 +46,7 @@ public final class SpeedCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "A,B",
-            description = "Workloads: put, get, scan, set, mix, cluster.")
+            description = "Workloads: put, get, scan, ycsb, set, mix, cluster.")
     private String only = "all";
 
     @Option(

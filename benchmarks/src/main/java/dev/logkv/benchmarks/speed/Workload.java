@@ -8,6 +8,10 @@ enum Workload {
     PUT(10, 6, 16),
     GET(15, 20, 60),
     SCAN(15, 20, 50),
+
+    /** Its workload E, on the runs that the compaction policy keeps under that load. */
+    YCSB(15, 20, 50),
+
     SET(24, 56, 80),
 
     /** A compaction comes about every 90 slices, and costs as much as 7 of them. */
@@ -31,6 +35,7 @@ enum Workload {
             case PUT -> new EngineInstance(setup, Step.PUT, 50_000);
             case GET -> new EngineInstance(setup, Step.GET, 20_000);
             case SCAN -> new EngineInstance(setup, Step.SCAN, 2_000);
+            case YCSB -> new EngineInstance(setup, Step.SCAN_AND_INSERT, 2_000);
             case SET -> new ServerInstance(setup, Traffic.SET, false);
             case MIX -> new ServerInstance(setup, Traffic.MIX, false);
             case CLUSTER -> new ServerInstance(setup, Traffic.SET_AND_GET, true);

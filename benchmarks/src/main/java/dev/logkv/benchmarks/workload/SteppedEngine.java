@@ -32,6 +32,7 @@ public final class SteppedEngine {
 
     private final Subject subject;
     private final int capacity;
+    private final Zipf popular;
     private long draws;
     private long writtenBytes;
 
@@ -44,6 +45,8 @@ public final class SteppedEngine {
         GET,
         /** Seeks to a random entry, and reads 50 from there. */
         SCAN,
+        /** YCSB's workload E: short scans from popular entries, and an insert in twenty. */
+        SCAN_AND_INSERT,
         /** Waits for flushes and compactions. */
         SETTLE,
         FLUSH,
@@ -66,6 +69,7 @@ public final class SteppedEngine {
                         capacity,
                         SEED);
         this.capacity = capacity;
+        this.popular = new Zipf(capacity, Ycsb.SKEW, SEED);
         Model model = subject.model();
         for (int entry = 0; entry < existing; entry++) {
             model.setGeneration(entry, model.next(entry));
@@ -93,6 +97,7 @@ public final class SteppedEngine {
             case PUT -> put(count);
             case GET -> get(count);
             case SCAN -> scan(count);
+            case SCAN_AND_INSERT -> scanAndInsert(count);
             case SETTLE -> settle();
             case FLUSH -> subject.engine().flush();
             case COMPACT -> subject.engine().compact();
@@ -118,6 +123,19 @@ public final class SteppedEngine {
     private void scan(int count) {
         for (int i = 0; i < count; i++) {
             subject.seek(randomEntry(), SEEK_LENGTH);
+        }
+    }
+
+    private void scanAndInsert(int count) {
+        for (int i = 0; i < count; i++) {
+            if (i % 20 == 0) {
+                long entry = capacity + draws++; // unknown to the model, but a scan checks it
+                subject.engine()
+                        .put(subject.keys().key(entry), subject.values().value(entry, (byte) 0));
+            } else {
+                long entry = Mix.below(capacity, SEED, popular.next());
+                subject.seek(entry, 1 + (int) Mix.below(Ycsb.SCAN_LENGTH_MAX, SEED, draws++));
+            }
         }
     }
 

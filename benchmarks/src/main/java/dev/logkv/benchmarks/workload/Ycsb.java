@@ -16,7 +16,7 @@ final class Ycsb extends Family {
     static final double SKEW = 0.99;
 
     private static final int THREADS = 2;
-    private static final int SCAN_LENGTH_MAX = 100;
+    static final int SCAN_LENGTH_MAX = 100;
 
     /** The maximum number of ranks drawn before timing starts; they are reused cyclically. */
     private static final int PICKS_MAX = 1 << 20;
