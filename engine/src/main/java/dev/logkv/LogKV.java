@@ -171,7 +171,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * <p>The store must not be open. The method is static because a corrupt store may fail to open.
      *
-     * @param listener receives the number of bytes read so far
+     * @param listener receives the number of bytes read so far; tables that are read twice count
+     *     twice
      * @throws LogKVException.Locked if the store is open, in this process or another
      * @throws LogKVException.UnsupportedFormat if a newer release wrote one of the files
      * @throws LogKVException.Io if an I/O error occurs, or if an {@linkplain #repairInPlace

@@ -19,6 +19,7 @@ final class Findings {
     private final BucketLabels buckets = new BucketLabels();
     private long bytesTotal;
     private long bytesDone;
+    private long bytesReread;
     private long files;
     private long operations;
 
@@ -43,14 +44,20 @@ final class Findings {
 
     /** Reports progress within the current file. */
     void reading(long bytes) {
-        listener.progress(bytesDone + bytes, bytesTotal);
+        listener.progress(bytesDone + bytesReread + bytes, bytesTotal);
     }
 
     /** Counts files as completely read. */
     void read(long count, long bytes) {
         files += count;
         bytesDone += bytes;
-        listener.progress(bytesDone, bytesTotal);
+        reading(0);
+    }
+
+    /** Counts a second pass over files as progress, but not in the result. */
+    void reread(long bytes) {
+        bytesReread += bytes;
+        reading(0);
     }
 
     void operations(long count) {

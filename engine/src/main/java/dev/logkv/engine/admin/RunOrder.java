@@ -25,28 +25,39 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunOrder {
 
+    private static final int OPERATIONS_PER_REPORT = 64;
+
     private final List<RunReader> runs = new ArrayList<>();
 
     /** For each run, the range deletions of all runs after it. */
     private final List<RangeDeletions> olderDeletions = new ArrayList<>();
 
     private final Findings findings;
+    private final double bytesPerOperation;
 
     /**
      * Creates the check.
      *
-     * @param tables returns the open table for a table number
+     * @param tables opens a table by its number; the check keeps one for each run
      */
     RunOrder(Version version, LongFunction<Table> tables, Findings findings) {
         this.findings = findings;
+        long operations = 0;
         for (Run run : version.runs()) {
             runs.add(new RunReader(run.tables(), tables, runs.size()));
+            operations += run.tables().stream().mapToLong(TableMeta::entries).sum();
         }
+        bytesPerOperation = (double) bytes(version) / Math.max(1, operations);
         List<RangeDeletion> deletions = new ArrayList<>();
         for (RunReader run : runs.reversed()) {
             olderDeletions.addFirst(RangeDeletions.of(deletions));
             deletions.addAll(run.rangeDeletions());
         }
+    }
+
+    /** Returns about how many bytes the check reads. */
+    static long bytes(Version version) {
+        return version.runs().size() < 2 ? 0 : version.liveBytes();
     }
 
     void check() {
@@ -57,7 +68,10 @@ final class RunOrder {
         BucketKey last = null;
         int lastRun = 0;
         long lastSequence = 0;
-        while (merged.next()) {
+        for (long done = 0; merged.next(); done++) {
+            if (done % OPERATIONS_PER_REPORT == 0) {
+                findings.reading((long) (done * bytesPerOperation));
+            }
             int run = (int) -merged.sequence();
             long sequence = runs.get(run).ownSequence();
             Operation operation = merged.operation();

@@ -17,10 +17,12 @@ import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +36,10 @@ final class TablesCheck implements AutoCloseable {
     private final Findings findings;
     private final Arena arena;
     private final StoredValues values;
-    private final Map<Long, Table> open = new HashMap<>();
+
+    /** Only the mappings are kept, because a table that has been read has state for each block. */
+    private final Map<Long, MemorySegment> mappings = new HashMap<>();
+
     private @Nullable UUID storeId;
 
     /** The number of operations in the current table whose values are unreadable. */
@@ -59,6 +64,7 @@ final class TablesCheck implements AutoCloseable {
         for (SegmentMeta segment : version.segments()) {
             findings.expect(segment.fileBytes());
         }
+        findings.expect(RunOrder.bytes(version));
     }
 
     /** Checks the tables and segments that a manifest lists, and the order of the sorted runs. */
@@ -81,6 +87,7 @@ final class TablesCheck implements AutoCloseable {
         if (isWhole) {
             new RunOrder(manifest.version(), this::table, findings).check();
         }
+        findings.reread(RunOrder.bytes(manifest.version()));
         for (SegmentMeta segment : manifest.version().segments()) {
             listed(segment, manifest.storeId());
         }
@@ -182,7 +189,7 @@ final class TablesCheck implements AutoCloseable {
     private @Nullable Table open(long number, @Nullable UUID expectedId) {
         try {
             Table table = Table.open(directory, number, expectedId, arena, null);
-            open.put(number, table);
+            mappings.put(number, table.bytes());
             return table;
         } catch (LogKVException.Corruption problem) {
             findings.problem(problem);
@@ -193,11 +200,8 @@ final class TablesCheck implements AutoCloseable {
     }
 
     private Table table(long number) {
-        Table table = open.get(number);
-        if (table == null) {
-            throw new IllegalStateException("table " + number + " is not open");
-        }
-        return table;
+        MemorySegment bytes = Objects.requireNonNull(mappings.get(number));
+        return Table.of(bytes, TableFiles.name(number), number, storeId, null);
     }
 
     private long size(String name) throws IOException {

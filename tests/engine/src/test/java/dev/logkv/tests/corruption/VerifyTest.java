@@ -463,6 +463,8 @@ class VerifyTest {
                         });
 
         assertThat(done).isSorted();
-        assertThat(done.getLast()).isEqualTo(found.bytes()).isEqualTo(totals.getLast());
+        assertThat(done.getLast())
+                .isGreaterThanOrEqualTo(found.bytes())
+                .isEqualTo(totals.getLast());
     }
 }
