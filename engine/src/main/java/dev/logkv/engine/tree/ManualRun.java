@@ -7,6 +7,7 @@ import dev.logkv.engine.compaction.Plan;
 import dev.logkv.engine.compaction.Recompression;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.tree.CompactionRequests.Request;
+import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ final class ManualRun {
     private long tableBytes;
     private long valueBytes;
 
+    /** The values that only the scrub reads. Such tables remain in {@link #tableBytes}. */
+    private long keptValueBytes;
+
+    private long scrubbedBytes;
+
     /** Starts on the current version, which contains all that was flushed before the request. */
     ManualRun(CompactionContext context, Request request) throws IOException {
         this.context = context;
@@ -38,6 +44,9 @@ final class ManualRun {
         this.backlog = backlogOf(context, request);
         if (isFull()) {
             scrub.begin(0);
+            Version version = context.tables().version();
+            long values = version.segments().stream().mapToLong(SegmentMeta::liveBytes).sum();
+            keptValueBytes = values - backlog.remainingValueBytes(version);
         }
     }
 
@@ -62,7 +71,9 @@ final class ManualRun {
 
     /** Verifies some of the files that are left; returns false if there were none. */
     boolean scrubMore(long bytes) {
-        return scrub.verify(bytes) > 0 || !scrub.isDone();
+        long read = scrub.verify(bytes);
+        scrubbedBytes += read;
+        return read > 0 || !scrub.isDone();
     }
 
     LogKVException.@Nullable Io failure() {
@@ -85,6 +96,7 @@ final class ManualRun {
         doneBytes += Math.max(0, tableBytes - tables) + Math.max(0, valueBytes - values);
         tableBytes = tables;
         valueBytes = values;
-        request.report(doneBytes, doneBytes + tables + values);
+        long left = tables + values + keptValueBytes;
+        request.report(doneBytes + Math.min(scrubbedBytes, left), doneBytes + left);
     }
 }

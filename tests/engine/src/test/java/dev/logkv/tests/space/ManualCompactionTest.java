@@ -152,6 +152,17 @@ class ManualCompactionTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {200, 2_000})
+    void compact_nothingToRewrite_reportsTheProgressOfTheScrub(int valueBytes) {
+        put(db, 2 * BUCKET_BYTES / valueBytes, 1, valueBytes);
+        db.compact();
+        db.compact();
+        List<Double> fractions = new ArrayList<>();
+        db.compactAll((done, total) -> fractions.add(total == 0 ? 0 : (double) done / total));
+        assertThat(fractions).isSorted().endsWith(1.0).anyMatch(part -> part > 0.3 && part < 0.7);
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void compact_listenerThrows_stopsTheWorkAndCanBeRepeated(boolean isFull) {
         overwriteSome();
