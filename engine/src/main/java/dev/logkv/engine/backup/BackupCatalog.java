@@ -141,7 +141,7 @@ final class BackupCatalog {
             for (String name : names) {
                 StoredBackup known = decoded.get(name);
                 if (known != null) {
-                    listing.add(known);
+                    decoded.put(name, listing.add(known));
                 } else {
                     transfers.submit(() -> fetch(name, listing), Runnable::run);
                 }

@@ -1,6 +1,8 @@
 package dev.logkv.engine.backup;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,19 +28,27 @@ record RepositoryListing(
         private final SortedMap<Long, StoredBackup> backups = new TreeMap<>();
         private final SortedMap<Long, LogKVException.Corruption> damaged = new TreeMap<>();
         private final Map<StoredFile, StoredFile> files = new HashMap<>();
+        private final Map<TableMeta, TableMeta> tables = new HashMap<>();
 
         /**
-         * Adds or replaces a backup. Returns an equal one that shares the memory of its files with
-         * the others.
+         * Adds or replaces a backup. Returns an equal one that shares the memory of its files and
+         * tables with the others.
          */
         StoredBackup add(StoredBackup backup) {
             StoredBackup shared =
                     backup.withFiles(
-                            backup.files().stream()
-                                    .map(file -> files.computeIfAbsent(file, ignored -> file))
-                                    .toList());
+                            share(backup.files(), files),
+                            backup.version().runs().stream().map(this::share).toList());
             backups.put(backup.number(), shared);
             return shared;
+        }
+
+        private Run share(Run run) {
+            return new Run(run.id(), run.level(), run.into(), share(run.tables(), tables));
+        }
+
+        private static <T> List<T> share(List<T> items, Map<T, T> known) {
+            return items.stream().map(item -> known.computeIfAbsent(item, same -> same)).toList();
         }
 
         void addDamaged(long number, LogKVException.Corruption problem) {

@@ -2,6 +2,7 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.Version;
 import java.util.ArrayList;
@@ -74,15 +75,20 @@ record StoredBackup(
                 isExtra, feedNames);
     }
 
-    /** Returns a copy of this backup with an equal list of files. */
-    StoredBackup withFiles(List<StoredFile> equal) {
+    /** Returns a copy of this backup with an equal list of files and equal runs. */
+    StoredBackup withFiles(List<StoredFile> equal, List<Run> runs) {
         return new StoredBackup(
                 number,
                 storeId,
                 hashSeed,
                 madeMillis,
                 heldBytes,
-                version,
+                new Version(
+                        version.log(),
+                        version.nextNumber(),
+                        runs,
+                        version.segments(),
+                        version.branch()),
                 equal,
                 parts,
                 lineage,

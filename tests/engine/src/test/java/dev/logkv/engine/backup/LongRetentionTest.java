@@ -88,6 +88,27 @@ class LongRetentionTest {
         assertThat(bucket.objects.keySet()).anyMatch(name -> name.endsWith(".table"));
     }
 
+    @Test
+    void listing_backupsOfTheSameTable_shareItsMetadata() throws IOException {
+        try (LogKV db = LogKV.open(store)) {
+            db.put(new byte[1], new byte[1]);
+            db.compact();
+            plain.create(store);
+            db.put(new byte[2], new byte[2], Durability.SYNC);
+            plain.create(store);
+        }
+
+        var objects = new ObjectStore(bucket.client(), null, new ThreadScheduler("test-"));
+        try (var repository = new Repository(objects)) {
+            var tables =
+                    repository.contents().backups().stream()
+                            .map(backup -> backup.version().runs().getLast().tables().getFirst())
+                            .toList();
+            assertThat(tables).hasSize(2);
+            assertThat(tables.getLast()).isSameAs(tables.getFirst());
+        }
+    }
+
     private void fill(LogKV db) throws IOException {
         plain.create(store);
         db.put(new byte[1], new byte[1]);
@@ -122,8 +143,8 @@ class LongRetentionTest {
                 new Repository(
                         new ObjectStore(bucket.client(), null, new ThreadScheduler("test-")))) {
             repository.claim(found -> found);
-            repository.commit(
-                    repository.contents().backups().getFirst().withFiles(oldFiles().toList()));
+            StoredBackup first = repository.contents().backups().getFirst();
+            repository.commit(first.withFiles(oldFiles().toList(), first.version().runs()));
         }
     }
 

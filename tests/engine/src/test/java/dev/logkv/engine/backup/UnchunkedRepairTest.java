@@ -98,7 +98,8 @@ class UnchunkedRepairTest {
         storage.put(
                 backup.name(),
                 BackupFormat.toBytes(
-                        backup.withFiles(tables).with(parts, backup.madeMillis(), backup.feeds())));
+                        backup.withFiles(tables, backup.version().runs())
+                                .with(parts, backup.madeMillis(), backup.feeds())));
     }
 
     private static StoredFile unchunked(StoredFile file) {
