@@ -179,7 +179,7 @@ public final class LocalShard {
                         : replica == null ? -1 : replica.replicaStore().applied().index(),
                 replica == null ? Report.Configuration.UNKNOWN : replica.configuration(),
                 replica != null && serves ? replica.group().lags() : Map.of(),
-                copying == null ? storeBytes : copying.receivedBytes(),
+                copying == null ? storeBytes : copying.progressBytes(),
                 copying == null ? 0 : copying.totalBytes());
     }
 
@@ -346,6 +346,8 @@ public final class LocalShard {
                         : new SnapshotFetch(
                                 resources.peers(),
                                 source,
+                                clock,
+                                line -> Problems.info(shard + ": " + line),
                                 () -> isClosing() || isSuperseded() || mayDelete());
         fetch = copying;
         try {

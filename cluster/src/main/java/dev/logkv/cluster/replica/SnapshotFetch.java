@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Verification;
 import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.PeerNetwork;
@@ -15,10 +16,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +33,17 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFetch {
     private record RemoteFile(String name, long bytes) {}
 
+    private static final long LOG_NANOS = 10_000_000_000L;
+
     private final Peers peers;
     private final Placement.Member member;
     private final String source;
     private final BooleanSupplier isCancelled;
+    private final NodeClock clock;
+    private final Consumer<String> log;
     private volatile long index = -1;
     private volatile long totalBytes;
-    private final AtomicLong receivedBytes = new AtomicLong();
+    private final AtomicLong progressBytes = new AtomicLong();
 
     /** The complete files in the target that never change while the source's store stays open. */
     private final Set<RemoteFile> kept = new HashSet<>();
@@ -44,11 +51,19 @@ final class SnapshotFetch {
     private @Nullable UUID opening;
     private boolean hasAdvanced;
     private boolean isVerified;
+    private long loggedNanos;
 
-    SnapshotFetch(Peers peers, Placement.Member source, BooleanSupplier isCancelled) {
+    SnapshotFetch(
+            Peers peers,
+            Placement.Member source,
+            NodeClock clock,
+            Consumer<String> log,
+            BooleanSupplier isCancelled) {
         this.peers = peers;
         member = source;
         this.source = source.address().forNodes();
+        this.clock = clock;
+        this.log = log;
         this.isCancelled = isCancelled;
     }
 
@@ -61,6 +76,7 @@ final class SnapshotFetch {
      */
     void run(int shard, boolean isCleared, long indexMin, Path target) throws IOException {
         index = -1;
+        loggedNanos = clock.nanos();
         hasAdvanced = false;
         Decoder manifest =
                 peers.network()
@@ -120,12 +136,13 @@ final class SnapshotFetch {
         return totalBytes;
     }
 
-    long receivedBytes() {
-        return receivedBytes.get();
+    /** Returns the bytes received plus the bytes verified, so up to twice {@link #totalBytes}. */
+    long progressBytes() {
+        return progressBytes.get();
     }
 
     private void verify(Path target) {
-        Verification verification = LogKV.verify(target, (_, _) -> checkCancelled());
+        Verification verification = LogKV.verify(target, this::verifying);
         if (!verification.isSound()) {
             kept.clear();
             hasAdvanced = false;
@@ -135,13 +152,29 @@ final class SnapshotFetch {
         isVerified = true;
     }
 
+    private void verifying(long done, long total) {
+        checkCancelled();
+        // The total grows at first, and counts some files twice.
+        long verified = (long) ((double) done / Math.max(total, totalBytes) * totalBytes);
+        progressBytes.set(totalBytes + verified);
+        logProgress("verified", verified);
+    }
+
+    private void logProgress(String verb, long bytes) {
+        if (clock.nanos() - loggedNanos >= LOG_NANOS) {
+            loggedNanos = clock.nanos();
+            String format = "%s %,d of %,d bytes of a snapshot from %s";
+            log.accept(String.format(Locale.ROOT, format, verb, bytes, totalBytes, member));
+        }
+    }
+
     /** Deletes what the target has, except for the files that are part of the new checkpoint. */
     private void keepOnly(List<RemoteFile> files, UUID sourceOpening, Path target)
             throws IOException {
         kept.retainAll(sourceOpening.equals(opening) ? Set.copyOf(files) : Set.of());
         opening = sourceOpening;
         isVerified &= !kept.isEmpty();
-        receivedBytes.set(kept.stream().mapToLong(RemoteFile::bytes).sum());
+        progressBytes.set(kept.stream().mapToLong(RemoteFile::bytes).sum());
         DurableFiles.createDirectories(target);
         for (String name : DurableFiles.list(target)) {
             Path path = target.resolve(name);
@@ -168,7 +201,7 @@ final class SnapshotFetch {
     /** The node's other replicas would stop if the snapshot filled the disk. */
     private void checkSpace(Path target) throws IOException {
         if (Files.getFileStore(target).getUsableSpace()
-                < totalBytes - receivedBytes() + ShardReplica.RESERVE_BYTES) {
+                < totalBytes - progressBytes() + ShardReplica.RESERVE_BYTES) {
             throw new RetryException("this node's disk has no room for it");
         }
     }
@@ -192,7 +225,7 @@ final class SnapshotFetch {
                                                 .putLong(offset))
                                 .getArray();
                 out.write(chunk);
-                receivedBytes.addAndGet(chunk.length);
+                logProgress("received", progressBytes.addAndGet(chunk.length));
             }
         }
         DurableFiles.sync(path);

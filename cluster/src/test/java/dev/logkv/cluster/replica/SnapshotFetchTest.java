@@ -2,22 +2,27 @@ package dev.logkv.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.logkv.LogKV;
+import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.node.TestCluster;
 import dev.logkv.cluster.node.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a copy continues where an earlier pass has ended. */
+/** Tests that a copy continues where an earlier pass has ended, and reports its progress. */
 @Tag("slow")
 class SnapshotFetchTest {
     private static final FileTime MARK = FileTime.fromMillis(0);
@@ -34,6 +39,8 @@ class SnapshotFetchTest {
                     new SnapshotFetch(
                             node.peers(),
                             node.view().placement().member(node.id()),
+                            new NodeClock(InstantSource.system(), () -> 0),
+                            line -> fail(line),
                             () -> checksLeft.decrementAndGet() < 0);
             Path target = root.resolve("copy");
             fetch.run(0, true, 0, target);
@@ -71,6 +78,30 @@ class SnapshotFetchTest {
             for (Path table : tables(target)) {
                 assertThat(Files.getLastModifiedTime(table)).isNotEqualTo(MARK);
             }
+        }
+    }
+
+    @Test
+    void run_reportsTheTransferAndTheVerification() throws IOException {
+        try (var cluster = new TestCluster(root.resolve("nodes"), 1)) {
+            TestNode node = cluster.put(0, "first", "1");
+            var nanos = new AtomicLong();
+            List<String> lines = new ArrayList<>();
+            var fetch =
+                    new SnapshotFetch(
+                            node.peers(),
+                            node.view().placement().member(node.id()),
+                            new NodeClock(
+                                    InstantSource.system(), () -> nanos.addAndGet(10_000_000_000L)),
+                            lines::add,
+                            () -> false);
+
+            fetch.run(0, true, 0, root.resolve("copy"));
+
+            assertThat(lines.getFirst()).startsWith("received ");
+            assertThat(lines.getLast()).startsWith("verified ");
+            assertThat(fetch.progressBytes())
+                    .isBetween(fetch.totalBytes() + 1, 2 * fetch.totalBytes());
         }
     }
 
