@@ -139,7 +139,7 @@ public final class CompactCommand implements Callable<Integer> {
             LogKV db = session.db();
             Stats before = db.stats();
             long started = System.nanoTime();
-            ProgressTask.run(context.streams(), "compact", work(db, range));
+            ProgressTask.run(context.streams(), "compact", quiet.isSet(), work(db, range));
             corrupt = db.stats().corruptFiles();
             if (!quiet.isSet()) {
                 new TreeChange(before, db.stats(), System.nanoTime() - started)

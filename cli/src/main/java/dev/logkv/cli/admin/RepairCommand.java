@@ -72,6 +72,7 @@ public final class RepairCommand implements Callable<Integer> {
                 ProgressTask.of(
                         context.streams(),
                         "repair",
+                        false,
                         progress ->
                                 made == null
                                         ? LogKV.repairInPlace(damaged, progress)

@@ -43,7 +43,10 @@ public final class VerifyCommand implements Callable<Integer> {
         Path directory = store.existingDirectory();
         Verification found =
                 ProgressTask.of(
-                        context.streams(), "verify", progress -> LogKV.verify(directory, progress));
+                        context.streams(),
+                        "verify",
+                        false,
+                        progress -> LogKV.verify(directory, progress));
         Output out = context.streams().out();
         if (json) {
             out.line(VerificationJson.of(found));

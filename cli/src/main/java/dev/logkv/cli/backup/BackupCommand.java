@@ -187,7 +187,8 @@ public final class BackupCommand implements Callable<Integer> {
                     .run(
                             directory,
                             every == null ? EVERY : every,
-                            keep == null ? Integer.MAX_VALUE : keep);
+                            keep == null ? Integer.MAX_VALUE : keep,
+                            quiet.isSet());
         }
         if (keepLog != null) {
             backup.keepLog(
@@ -198,6 +199,7 @@ public final class BackupCommand implements Callable<Integer> {
                 ProgressTask.of(
                         context.streams(),
                         "backup",
+                        quiet.isSet(),
                         progress -> backup.withProgress(progress).create(directory));
         if (!quiet.isSet()) {
             out.line(BackupText.summary(made, repository.location()));

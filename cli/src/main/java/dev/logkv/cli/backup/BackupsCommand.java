@@ -139,6 +139,7 @@ public final class BackupsCommand implements Callable<Integer> {
                         ? ProgressTask.of(
                                 context.streams(),
                                 "verify",
+                                false,
                                 progress -> backup.withProgress(progress).verify())
                         : null;
         Output out = context.streams().out();

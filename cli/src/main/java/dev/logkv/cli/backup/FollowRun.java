@@ -36,11 +36,12 @@ final class FollowRun {
         this.staleness = staleness;
     }
 
-    int run(Path store, Duration every, int keep) {
+    int run(Path store, Duration every, int keep, boolean isQuiet) {
         Thread atExit = Thread.ofPlatform().name("logkv-follow-end").unstarted(this::end);
         Runtime.getRuntime().addShutdownHook(atExit);
         try (var progress =
                 ProgressBar.on(streams, "follow", ProgressBar.UNKNOWN, Humanize::bytes)) {
+            progress.printLines(!isQuiet);
             // A split may be noticed only after the next backup has pruned.
             int kept = isWholeCluster ? Math.max(2, keep) : keep;
             backup.withProgress((done, total) -> making(done, total, progress))
@@ -59,6 +60,7 @@ final class FollowRun {
     }
 
     private boolean goesOn(Backup.Created made, ProgressBar progress) {
+        progress.printLines(false); // only for the first backup, or they would never end
         staleness.check();
         staleness.checkSlots(made.number() != told, isWholeCluster);
         boolean isOver = streams.isInterrupted();

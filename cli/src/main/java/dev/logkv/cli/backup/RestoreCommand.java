@@ -155,6 +155,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     ProgressTask.of(
                             context.streams(),
                             "restore",
+                            quiet.isSet(),
                             progress ->
                                     new ClusterRestore(
                                                     repository.withProgress(progress),
@@ -202,6 +203,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 ProgressTask.of(
                         context.streams(),
                         "restore",
+                        quiet.isSet(),
                         progress -> restorePoint(source.withProgress(progress), store));
         if (!quiet.isSet()) {
             context.streams().out().line(BackupText.summary(restored, restored.store()));

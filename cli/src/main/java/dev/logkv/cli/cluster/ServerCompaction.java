@@ -118,6 +118,7 @@ public final class ServerCompaction {
     private Status awaitWhile(String id, String state) {
         try (var progress =
                 ProgressBar.on(streams, "compact", ProgressBar.UNKNOWN, Humanize::bytes)) {
+            progress.printLines(!isQuiet);
             while (true) {
                 Status status = status(id);
                 if (!status.text("state").equals(state)) {

@@ -14,17 +14,19 @@ import java.util.function.Function;
 
 /**
  * Runs an engine operation that reports its progress in bytes, such as a backup or a verification,
- * and shows a progress bar.
+ * and shows a progress bar, or periodic lines without a terminal.
  */
 public final class ProgressTask {
 
     private ProgressTask() {}
 
     /** Like {@link #of}, for work without a result. */
-    public static void run(Streams streams, String label, Consumer<ProgressListener> work) {
+    public static void run(
+            Streams streams, String label, boolean isQuiet, Consumer<ProgressListener> work) {
         of(
                 streams,
                 label,
+                isQuiet,
                 listener -> {
                     work.accept(listener);
                     return true;
@@ -35,8 +37,10 @@ public final class ProgressTask {
      * Runs the work and returns its result. Ctrl-C cancels the work at its next report.
      *
      * @param label a one-word name for the progress bar
+     * @param isQuiet whether to omit the lines
      */
-    public static <T> T of(Streams streams, String label, Function<ProgressListener, T> work) {
+    public static <T> T of(
+            Streams streams, String label, boolean isQuiet, Function<ProgressListener, T> work) {
         var result = new AtomicReference<T>();
         var bytesDone = new AtomicLong();
         var bytesTotal = new AtomicLong();
@@ -50,6 +54,7 @@ public final class ProgressTask {
                     bytesDone.set(done);
                 };
         try (var progress = ProgressBar.on(streams, label, ProgressBar.UNKNOWN, Humanize::bytes)) {
+            progress.printLines(!isQuiet);
             WatchedWork.run(
                     streams,
                     label,

@@ -6,8 +6,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * A one-line progress bar with rate and remaining time. It prints nothing unless standard error is
- * a terminal, and closing it erases the line. Not thread-safe.
+ * A one-line progress bar with rate and remaining time. It is drawn only if standard error is a
+ * terminal, and closing it erases the line. Not thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
 
@@ -16,6 +16,7 @@ public final class ProgressBar implements AutoCloseable {
 
     private static final int CELLS = 30;
     private static final long REDRAW_NANOS = 100_000_000;
+    private static final long LINE_NANOS = 10_000_000_000L;
 
     /** Longer estimates are hidden: they come from too small a sample. */
     private static final long SECONDS_LEFT_MAX = 100 * 3600;
@@ -31,6 +32,7 @@ public final class ProgressBar implements AutoCloseable {
     private final long started;
     private long drawn;
     private boolean isVisible;
+    private boolean printsLines;
 
     /**
      * Starts a bar on standard error; see {@link #ProgressBar(PrintStream, boolean, String, long,
@@ -72,6 +74,11 @@ public final class ProgressBar implements AutoCloseable {
         drawn = started;
     }
 
+    /** Sets whether to print a plain line every ten seconds if there is no terminal. */
+    public void printLines(boolean isEnabled) {
+        printsLines = isEnabled;
+    }
+
     /** Reports progress together with a total that only becomes known during the work. */
     public void update(long done, long total) {
         this.total = total;
@@ -83,14 +90,15 @@ public final class ProgressBar implements AutoCloseable {
      * second.
      */
     public void update(long done) {
-        if (!isWatched) {
+        if (!isWatched && !printsLines) {
             return;
         }
         long now = nanoClock.getAsLong();
-        if (now - drawn >= REDRAW_NANOS) {
+        if (now - drawn >= (isWatched ? REDRAW_NANOS : LINE_NANOS)) {
             drawn = now;
-            isVisible = true;
-            terminal.print(CLEAR_LINE + line(done, now - started));
+            isVisible = isWatched;
+            String line = line(done, now - started);
+            terminal.print(isWatched ? CLEAR_LINE + line : "logkv: " + line + "\n");
             terminal.flush();
         }
     }
@@ -106,10 +114,11 @@ public final class ProgressBar implements AutoCloseable {
         long left = (long) Math.ceil((total - done) / Math.max(1e-9, perSecond));
         return String.format(
                 Locale.ROOT,
-                "%s  [%s%s] %3d%%  %s%s",
+                "%s  %s %3d%%  %s%s",
                 label,
-                "#".repeat(full),
-                ".".repeat(CELLS - full),
+                isWatched
+                        ? "[" + "#".repeat(full) + ".".repeat(CELLS - full) + "]"
+                        : unit.apply(done) + " of " + unit.apply(total) + " ",
                 (int) (fraction * 100),
                 rate,
                 left > SECONDS_LEFT_MAX ? "" : "  " + Humanize.clock(Math.max(0, left)) + " left");

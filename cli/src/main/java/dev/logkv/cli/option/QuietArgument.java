@@ -2,7 +2,7 @@ package dev.logkv.cli.option;
 
 import picocli.CommandLine.Option;
 
-/** The option {@code --quiet}, which suppresses the summary of a command. */
+/** The option {@code --quiet}, which suppresses the summary and progress lines of a command. */
 public final class QuietArgument {
 
     /** The name of the option. Shell scripts set it by default for {@code delete}. */

@@ -77,11 +77,29 @@ class ProgressBarTest {
     @Test
     void nobodyWatching_seesNothing() {
         try (ProgressBar bar = bar(false, 10)) {
-            now = SECOND;
+            now = 60 * SECOND;
             bar.update(5);
         }
 
         assertThat(shown()).isEmpty();
+    }
+
+    @Test
+    void lines_withoutATerminal_arePrintedEveryTenSeconds() {
+        try (ProgressBar bar = bar(false, 250)) {
+            bar.printLines(true);
+            for (int second = 1; second <= 25; second++) {
+                now = second * SECOND;
+                bar.update(10 * second);
+            }
+        }
+
+        assertThat(shown())
+                .isEqualTo(
+                        """
+                logkv: work  100 of 250   40%  10/s  0:15 left
+                logkv: work  200 of 250   80%  10/s  0:05 left
+                """);
     }
 
     private ProgressBar bar(boolean isWatched, long total) {
