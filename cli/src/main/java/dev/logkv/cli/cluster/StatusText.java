@@ -40,24 +40,13 @@ final class StatusText {
 
     /** Describes how much of a snapshot a replica has received. */
     static String progress(Copy copy) {
-        long size = copy.snapshotBytes();
-        if (size > 0 && copy.bytes() > size) {
-            return "%s, verifying (%s%%)"
-                    .formatted(Humanize.bytes(size), 100 * (copy.bytes() - size) / size);
-        }
-        return size <= 0
+        return copy.snapshotBytes() <= 0
                 ? "waiting for a snapshot"
                 : "%s of %s (%s%%)"
                         .formatted(
                                 Humanize.bytes(copy.bytes()),
-                                Humanize.bytes(size),
-                                100 * copy.bytes() / size);
-    }
-
-    private static long storedBytes(Copy copy) {
-        return copy.snapshotBytes() > 0
-                ? Math.min(copy.bytes(), copy.snapshotBytes())
-                : copy.bytes();
+                                Humanize.bytes(copy.snapshotBytes()),
+                                Math.min(100, 100 * copy.bytes() / copy.snapshotBytes()));
     }
 
     private static Table members(ClusterStatus status, Diagnosis diagnosis) {
@@ -90,10 +79,7 @@ final class StatusText {
                     (isUp ? "up" : "unreachable") + (member.isLeaving() ? ", leaving" : ""),
                     Humanize.count(leads),
                     Humanize.count(copies.size()),
-                    isUp
-                            ? Humanize.bytes(
-                                    copies.stream().mapToLong(StatusText::storedBytes).sum())
-                            : "-",
+                    isUp ? Humanize.bytes(copies.stream().mapToLong(Copy::bytes).sum()) : "-",
                     isUp ? room(member.headroomBytes()) : "-",
                     isUp
                             ? String.format(

@@ -7,8 +7,6 @@ import static dev.logkv.cli.cluster.Statuses.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
-import dev.logkv.server.spi.Topology.Copy;
-import dev.logkv.server.spi.Topology.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +25,6 @@ class StatusTest {
     @AutoClose private final MockNode node = new MockNode();
 
     StatusTest() throws IOException {}
-
-    @Test
-    void progress_beyondTheSnapshotSize_isThatOfTheVerification() {
-        assertThat(StatusText.progress(new Copy("d", Role.COPYING, -1, 0, 5 << 20, 4 << 20)))
-                .startsWith("4")
-                .endsWith(", verifying (25%)");
-    }
 
     @Test
     void status_ofAHealthyCluster_listsEverything_andIgnoresWhatIsNew() {

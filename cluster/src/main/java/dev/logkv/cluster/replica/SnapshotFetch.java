@@ -136,7 +136,7 @@ final class SnapshotFetch {
         return totalBytes;
     }
 
-    /** Returns the bytes received plus the bytes verified, so up to twice {@link #totalBytes}. */
+    /** Returns the bytes received or, during the verification, the bytes verified. */
     long progressBytes() {
         return progressBytes.get();
     }
@@ -149,6 +149,7 @@ final class SnapshotFetch {
             throw new RetryException(
                     "the snapshot is corrupt: " + verification.problems().getFirst().message());
         }
+        progressBytes.set(totalBytes);
         isVerified = true;
     }
 
@@ -156,7 +157,7 @@ final class SnapshotFetch {
         checkCancelled();
         // The total grows at first, and counts some files twice.
         long verified = (long) ((double) done / Math.max(total, totalBytes) * totalBytes);
-        progressBytes.set(totalBytes + verified);
+        progressBytes.set(verified);
         logProgress("verified", verified);
     }
 

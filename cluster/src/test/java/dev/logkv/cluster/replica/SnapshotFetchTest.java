@@ -100,8 +100,7 @@ class SnapshotFetchTest {
 
             assertThat(lines.getFirst()).startsWith("received ");
             assertThat(lines.getLast()).startsWith("verified ");
-            assertThat(fetch.progressBytes())
-                    .isBetween(fetch.totalBytes() + 1, 2 * fetch.totalBytes());
+            assertThat(fetch.progressBytes()).isEqualTo(fetch.totalBytes());
         }
     }
 

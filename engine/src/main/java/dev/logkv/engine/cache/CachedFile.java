@@ -5,8 +5,10 @@ import dev.logkv.CacheOnly;
 import dev.logkv.engine.codec.StoredChecksum;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -210,13 +212,17 @@ public final class CachedFile {
                 : residency.shared().sideMemory().allocate(id, bytes, isLarge, factory);
     }
 
+    void release(Predicate<Reference<Object>> arrays) {
+        if (residency != null) {
+            residency.shared().sideMemory().release(id, arrays);
+        }
+    }
+
     /** Releases the file's descriptors and memory. Call it with the mapping's close. Idempotent. */
     public void close() {
-        if (residency != null) {
-            residency.shared().sideMemory().release(id);
-        }
         buffered.close();
         direct.close();
+        release(any -> true);
     }
 
     /** Its load must not use the mapping, which may be closed at any time. */

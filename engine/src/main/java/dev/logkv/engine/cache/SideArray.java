@@ -67,6 +67,15 @@ public final class SideArray<T> {
         return array;
     }
 
+    /** Leaves the array's memory to others. */
+    public void release() {
+        T known = array;
+        if (known != null) {
+            array = null;
+            file.release(counted -> counted.refersTo(known));
+        }
+    }
+
     private @Nullable T request() {
         if (misses++ % RETRY_CALLS != 0) {
             return null;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +46,7 @@ final class SideMemory {
     synchronized <T> @Nullable T allocate(
             long file, long arrayBytes, boolean isLarge, Supplier<T> factory) {
         for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
-            Charge charge = (Charge) gone;
-            List<Charge> others = byFile.get(charge.file);
-            if (others != null && others.remove(charge)) {
-                bytes -= charge.arrayBytes;
-                byFile.remove(charge.file, List.of());
-            }
+            release(((Charge) gone).file, gone::equals);
         }
         if (bytes + arrayBytes > bytesMax - (isLarge ? bytesMax / RESERVED_PART : 0)) {
             return null;
@@ -62,11 +58,14 @@ final class SideMemory {
         return array;
     }
 
-    /** Stops counting the arrays of a file. The collector may not find them for a long time. */
-    synchronized void release(long file) {
-        List<Charge> charges = byFile.remove(file);
-        while (charges != null && !charges.isEmpty()) {
-            bytes -= charges.removeLast().arrayBytes;
+    /** Stops counting some arrays of a file. The collector may not find them for a long time. */
+    synchronized void release(long file, Predicate<Reference<Object>> which) {
+        List<Charge> charges = byFile.getOrDefault(file, List.of());
+        for (int i = charges.size() - 1; i >= 0; i--) {
+            if (which.test(charges.get(i))) {
+                bytes -= charges.remove(i).arrayBytes;
+            }
         }
+        byFile.remove(file, List.of());
     }
 }

@@ -47,6 +47,9 @@ final class BucketOrder {
 
     private volatile Tree tree = EMPTY;
 
+    /** Whether a verifying reader has sorted, whose work others must keep. Guarded by this. */
+    private boolean hasVerified;
+
     BucketOrder(int bucket, AtomicLong bytes) {
         this.bucket = bucket;
         this.bytes = bytes;
@@ -94,7 +97,10 @@ final class BucketOrder {
             return known.root();
         }
         int added = unsorted(end);
-        Tree kept = added > known.entries() / INSERTION_COST ? EMPTY : known;
+        EntryTable entries = entrySource.get();
+        boolean isLarge = added > known.entries() / INSERTION_COST;
+        Tree kept = isLarge && (entries.verifies() || !hasVerified) ? EMPTY : known;
+        hasVerified |= entries.verifies();
         int[] numbers = new int[known.entries() + added - kept.entries()];
         int count = boundCount.getAcquire();
         int[] spans = bounds;
@@ -112,7 +118,6 @@ final class BucketOrder {
         KeyNode root = kept.root();
         long treeBytes = kept.bytes();
         if (size > 0) {
-            EntryTable entries = entrySource.get();
             entries.verifyKeysOnce(numbers);
             TreeUpdate update = new TreeUpdate(entries, numbers);
             root = update.applyTo(root);

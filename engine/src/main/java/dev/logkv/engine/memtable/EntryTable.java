@@ -41,6 +41,10 @@ final class EntryTable {
         this.entries = entries;
     }
 
+    boolean verifies() {
+        return verifier != null;
+    }
+
     MemorySegment log() {
         return log;
     }

@@ -32,6 +32,9 @@ final class KeyNode {
     /** Null until the slots have their key bytes. Racing threads store the same values. */
     private volatile byte @Nullable [] prefix;
 
+    /** Whether those bytes were verified. A reader that misses the update reads them again. */
+    private boolean isVerified;
+
     /** Four key bytes in the high half, the entry number in the low half. */
     final long[] slots;
 
@@ -44,14 +47,8 @@ final class KeyNode {
     /** The number of keys in this subtree. */
     final int keys;
 
-    private KeyNode(
-            byte @Nullable [] prefix,
-            long[] slots,
-            KeyNode @Nullable [] children,
-            int newest,
-            int keys) {
+    private KeyNode(long[] slots, KeyNode @Nullable [] children, int newest, int keys) {
         this.keys = keys;
-        this.prefix = prefix;
         this.slots = slots;
         this.children = children;
         this.newest = newest;
@@ -67,7 +64,7 @@ final class KeyNode {
             newest = Math.max(newest, children == null ? (int) slots[i] : children[i].newest);
             keys += children == null ? 1 : children[i].keys;
         }
-        return new KeyNode(null, slots, children, newest, keys);
+        return new KeyNode(slots, children, newest, keys);
     }
 
     private byte[] readKeys(EntryTable entries) {
@@ -93,19 +90,27 @@ final class KeyNode {
         MappedReads.settle(); // bytes of unreadable keys must not be kept
         System.arraycopy(completed, 0, slots, 0, slots.length);
         prefix = shared;
+        isVerified = entries.verifies();
         return shared;
     }
 
     /** Returns a copy of this leaf with new slots, each from this leaf or from {@link #slotFor}. */
     KeyNode withSlots(long[] changed, int newestNumber) {
-        return new KeyNode(prefix, changed, null, newestNumber, changed.length);
+        return copy(changed, null, newestNumber, changed.length);
     }
 
     /**
      * Returns a copy of this inner node with the same number of children over the same key ranges.
      */
     KeyNode withChildren(KeyNode[] changed, int newestNumber, int addedKeys) {
-        return new KeyNode(prefix, slots, changed, newestNumber, keys + addedKeys);
+        return copy(slots, changed, newestNumber, keys + addedKeys);
+    }
+
+    private KeyNode copy(long[] slots, KeyNode @Nullable [] children, int newest, int keys) {
+        KeyNode copy = new KeyNode(slots, children, newest, keys);
+        copy.isVerified = isVerified;
+        copy.prefix = prefix;
+        return copy;
     }
 
     boolean isLeaf() {
@@ -137,7 +142,8 @@ final class KeyNode {
     /** Returns the index of a key, or the bitwise complement of the index at which it belongs. */
     int search(byte[] key, EntryTable entries) {
         byte[] known = this.prefix;
-        byte[] prefix = known != null ? known : readKeys(entries);
+        byte[] prefix =
+                known != null && (isVerified || !entries.verifies()) ? known : readKeys(entries);
         int outside = compareToPrefix(key, prefix);
         if (outside != 0) {
             return outside < 0 ? ~0 : ~slots.length;

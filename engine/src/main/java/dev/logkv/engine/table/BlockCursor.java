@@ -276,7 +276,7 @@ final class BlockCursor {
             long from = start + offset(Math.max(found - 1, 0));
             long to = start + offset(Math.min(found + 1, entries));
             if (!contents.mappedBlocks().confirms(block, from, to)) {
-                contents.blocks().checkStored(block); // memory has become scarce
+                contents.blocks().checkStored(block); // the sums have been released
             }
             return found;
         } catch (IndexOutOfBoundsException outside) {

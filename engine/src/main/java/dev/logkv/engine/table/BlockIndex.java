@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockIndex {
 
-    /** The size of a piece if there is no memory for the sums of small ones. */
-    private static final int COARSE_PIECE_BITS = 14;
+    /** Pieces are larger by this many bits, up to twice, if there is no memory for their sums. */
+    private static final int COARSER_BITS = 3;
 
     private final MemorySegment bytes;
     private final long offset;
@@ -129,9 +129,17 @@ final class BlockIndex {
     BlockIndex verifying(CachedFile file, TableFooter footer) {
         String name = file.name();
         long size = bytes.byteSize();
-        int[] fine = SideArray.ofInts(file, (size >> PieceSums.PIECE_BITS) + 1).get();
-        int bits = fine != null ? PieceSums.PIECE_BITS : COARSE_PIECE_BITS;
-        int[] known = fine != null ? fine : new int[(int) (size >> bits) + 1];
+        int bits = PieceSums.PIECE_BITS;
+        SideArray<int[]> fine = SideArray.ofInts(file, (size >> bits) + 1);
+        int[] known = (file.isScarce() ? fine.large() : fine).get();
+        if (known == null) {
+            bits += COARSER_BITS;
+            known = SideArray.ofInts(file, (size >> bits) + 1).get();
+        }
+        if (known == null) {
+            bits += COARSER_BITS;
+            known = new int[(int) (size >> bits) + 1];
+        }
         PieceSums pieces = new PieceSums(bytes, 0, size, bits, known, 0);
         while (!pieces.record(actual -> actual == footer.indexChecksum())) {
             verifyAll(footer, name); // throws, with both checksums

@@ -77,6 +77,7 @@ final class BlockLookup {
      *     or {@link #OTHER_KEY} if there are none
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
+        contents.mappedBlocks().releaseIfScarce();
         index.verifyEntry(block);
         LargeEntries large = contents.largeEntries();
         if (!large.contains(block)) {

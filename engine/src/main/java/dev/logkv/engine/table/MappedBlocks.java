@@ -67,6 +67,14 @@ final class MappedBlocks {
         return isPlain && !cache.isScarce();
     }
 
+    /** Leaves the memory of the arrays to the locators and indexes, if memory is scarce. */
+    void releaseIfScarce() {
+        if (cache.isScarce()) {
+            sums.release();
+            extents.release();
+        }
+    }
+
     /** Returns the file offset of a block, after verifying its first use. */
     long offset(int block) {
         return extent(block) >>> LENGTH_BITS;

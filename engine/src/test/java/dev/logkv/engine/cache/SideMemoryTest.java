@@ -29,17 +29,26 @@ class SideMemoryTest {
     void release_ofAFile_freesOnlyItsShare() {
         assertThat(admits(1, 300, false) && admits(1, 300, false) && admits(2, 400, false))
                 .isTrue();
-        memory.release(1);
-        memory.release(1);
+        memory.release(1, any -> true);
+        memory.release(1, any -> true);
 
         assertThat(admits(3, 601, false)).isFalse();
         assertThat(admits(3, 600, false)).isTrue();
     }
 
     @Test
+    void release_ofOneArray_keepsTheOthersOfItsFile() {
+        assertThat(admits(1, 300, false) && admits(1, 700, false)).isTrue();
+        memory.release(1, array -> array.refersTo(kept.getFirst()));
+
+        assertThat(admits(2, 301, false)).isFalse();
+        assertThat(admits(2, 300, false)).isTrue();
+    }
+
+    @Test
     void allocate_afterACollection_countsEachArrayOutOnce() {
         assertThat(admits(1, 500, false) && admits(2, 500, false)).isTrue();
-        memory.release(1);
+        memory.release(1, any -> true);
         kept.clear();
 
         boolean isAdmitted = false;

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.SkippingCursor;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -38,6 +40,28 @@ class TreeCursorTest {
                 assertSkips(random, keys, memtable, newest);
                 assertThat(count(memtable)).isEqualTo(newest.size());
             }
+        }
+    }
+
+    /** The bytes that a node keeps of its first key decide where every seek in it ends. */
+    @Test
+    void verifiedSeek_inANodeThatAnUnverifiedOneHasRead_verifiesItsKeysOnce() {
+        List<Integer> verified = new ArrayList<>();
+        LogVerifier verifier = (number, offsets, withValue) -> verified.add(number);
+        try (TestLog log = new TestLog(1 << 20);
+                Memtable memtable = new Memtable(new MemtableMemory(0), log.bytes(), FIRST, 7)) {
+            for (byte i = 0; i < 20; i++) {
+                put(log, memtable, BUCKET, new byte[] {1, i});
+            }
+            KeyRange range = new KeyRange(BUCKET, new byte[] {1, 10}, null, false);
+            List<Boolean> usedFirst = new ArrayList<>();
+            for (int scan = 0; scan < 3; scan++) {
+                verified.clear();
+                var cursor = memtable.scan(range, Long.MAX_VALUE, scan == 0 ? null : verifier);
+                assertThat(Objects.requireNonNull(cursor).next()).isTrue();
+                usedFirst.add(verified.contains(0));
+            }
+            assertThat(usedFirst).containsExactly(false, true, false);
         }
     }
 

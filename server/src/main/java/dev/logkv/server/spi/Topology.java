@@ -171,8 +171,7 @@ public record Topology(
      *
      * @param appliedIndex -1 if it is unknown, or the replica needs a snapshot
      * @param lag the number of log entries that it is behind the leader
-     * @param bytes the size of its store, or what it has received of a snapshot plus what it has
-     *     verified of it
+     * @param bytes the size of its store, or what it has received of a snapshot
      * @param snapshotBytes the size of the snapshot that it is receiving, or 0
      * @param isCurrent whether it has proven that it keeps up: it hears from the leader, and since
      *     its node's start it has applied all that the leader had applied a few seconds ago

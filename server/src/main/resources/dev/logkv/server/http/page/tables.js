@@ -87,9 +87,6 @@ function replicaState({ role, current, lag, bytes, snapshot_bytes: snapshotBytes
     case 'down':
       return element('span.alert', lag == null ? 'down' : `down, ${behind}`);
     case 'copying':
-      if (snapshotBytes > 0 && bytes > snapshotBytes) {
-        return element('span.muted', `verifying, ${format.percent(bytes / snapshotBytes - 1)}`);
-      }
       return element('span.muted', snapshotBytes > 0 ? `copying, ${format.percent(bytes / snapshotBytes)}` : role);
     case 'learner':
       return element('span.muted', `learner, ${behind}`);
