@@ -24,6 +24,7 @@ public final class Main {
         for (String warning : EnvironmentCheck.warnings(System.getenv())) {
             streams.say(warning);
         }
+        EarlyCollection.start();
         int exitCode = run(args, streams);
         if (PlainGet.of(args) != null) {
             // Nothing needs cleanup, and System.exit would first look up a logger.

@@ -92,7 +92,6 @@ final class ServerRun {
             StopSignal stop)
             throws IOException {
         ServerLog.install(context.isDebug());
-        EarlyCollection.start();
         boolean isMember = ClusterProvider.isMember(store.directory());
         boolean isNode = isMember || given.foundsOrJoins();
         if (isNode) {

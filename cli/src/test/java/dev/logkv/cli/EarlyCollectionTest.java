@@ -1,4 +1,4 @@
-package dev.logkv.cli.serve;
+package dev.logkv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

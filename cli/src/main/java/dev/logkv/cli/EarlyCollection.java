@@ -1,4 +1,4 @@
-package dev.logkv.cli.serve;
+package dev.logkv.cli;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -10,20 +10,31 @@ import java.util.concurrent.locks.LockSupport;
  * heap, which takes that memory from the page cache, and then pauses in proportion to the heap's
  * size.
  */
-final class EarlyCollection {
+final class EarlyCollection implements Runnable {
 
     /** The old generation may grow by half of its live bytes, or by this much if that is more. */
     private static final long GARBAGE_BYTES_MIN = 96 << 20;
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A backup promotes hundreds of megabytes a second. Its pauses take at most this part. */
+    private static final int PAUSED_PART = 20;
+
     private EarlyCollection() {}
 
-    /** Does nothing with another collector. */
+    /** Does nothing with another collector, or in a command that ends within a second. */
     static void start() {
+        Thread thread = new Thread(new EarlyCollection(), "logkv-heap");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void run() {
+        LockSupport.parkNanos(INTERVAL_NANOS);
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals("Tenured Gen")) {
-                Thread.ofPlatform().name("logkv-heap").daemon().start(() -> watch(pool));
+                watch(pool);
             }
         }
     }
@@ -40,8 +51,11 @@ final class EarlyCollection {
             try {
                 long usedBytes = old.getUsage().getUsed();
                 if (isDue(usedBytes, liveBytes)) {
+                    long began = System.nanoTime();
                     System.gc();
                     liveBytes = old.getUsage().getUsed();
+                    LockSupport.parkNanos(
+                            PAUSED_PART * (System.nanoTime() - began) - INTERVAL_NANOS);
                 } else {
                     liveBytes = Math.min(liveBytes, usedBytes); // the JVM collects too
                 }
