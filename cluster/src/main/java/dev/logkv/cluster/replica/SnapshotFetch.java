@@ -164,8 +164,14 @@ final class SnapshotFetch {
     private void logProgress(String verb, long bytes) {
         if (clock.nanos() - loggedNanos >= LOG_NANOS) {
             loggedNanos = clock.nanos();
-            String format = "%s %,d of %,d bytes of a snapshot from %s";
-            log.accept(String.format(Locale.ROOT, format, verb, bytes, totalBytes, member));
+            log.accept(
+                    String.format(
+                            Locale.ROOT,
+                            "%s %,d of %,d bytes of a snapshot from %s",
+                            verb,
+                            bytes,
+                            totalBytes,
+                            member));
         }
     }
 

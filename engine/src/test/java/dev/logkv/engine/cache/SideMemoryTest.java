@@ -27,7 +27,7 @@ class SideMemoryTest {
 
     @Test
     void release_ofAFile_freesOnlyItsShare() {
-        assertThat(admits(1, 300, false) && admits(1, 300, false) && admits(2, 400, false))
+        assertThat(admits(1, 200, false) && admits(1, 400, false) && admits(2, 400, false))
                 .isTrue();
         memory.release(1, any -> true);
         memory.release(1, any -> true);
