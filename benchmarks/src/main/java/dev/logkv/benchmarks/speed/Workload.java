@@ -9,8 +9,8 @@ enum Workload {
     GET(15, 20, 60),
     SCAN(15, 20, 50),
 
-    /** Its workload E, on the runs that the compaction policy keeps under that load. */
-    YCSB(15, 20, 50),
+    /** Its workload E. The scans pay for a compaction, which falls into the warm-up. */
+    YCSB(8, 40, 50),
 
     SET(24, 56, 80),
 

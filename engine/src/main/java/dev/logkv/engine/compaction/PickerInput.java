@@ -10,8 +10,7 @@ package dev.logkv.engine.compaction;
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
  * @param scans the number of scans since the last step into the bottom level
- * @param recentReads the number of scans since the last step of any compaction, with gets counted
- *     as parts of a scan
+ * @param gets by how many the gets have outnumbered the writes since the last step of a compaction
  */
 public record PickerInput(
         long nowMillis,
@@ -21,4 +20,4 @@ public record PickerInput(
         ManualCompaction backlog,
         long freeBytes,
         long scans,
-        long recentReads) {}
+        long gets) {}

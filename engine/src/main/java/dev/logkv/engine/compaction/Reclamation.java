@@ -43,6 +43,12 @@ final class Reclamation {
      */
     private static final long BYTES_PER_SEEK_MIN = 32;
 
+    /** A get's probe of one run is worth writing this many bytes. */
+    private static final long BYTES_PER_PROBE = 8;
+
+    /** Gets make a store compact at least this many runs, and so not after every flush. */
+    private static final int NEWEST_RUNS_MIN = 4;
+
     private record Option(double gain, long cost, Supplier<Plan> step) {
 
         double yieldOf() {
@@ -161,7 +167,7 @@ final class Reclamation {
 
     /**
      * Returns the compaction of the newest upper runs into the oldest of them, with as many as the
-     * recent reads pay for. It is short, because a full level would wait for it.
+     * recent gets pay for. It is short, because a full level would wait for it.
      */
     private Option newestRuns(Steps steps) {
         List<Run> upper = tree.underWay().isEmpty() ? tree.upper() : List.of();
@@ -172,8 +178,8 @@ final class Reclamation {
             for (TableMeta table : target.tables()) {
                 cost += kept(table, garbage.of(table).shadowed());
             }
-            double gain = (double) input.recentReads() * i * BYTES_PER_SEEK;
-            if (gain > cost && cost <= pressure.patienceBytes()) {
+            double gain = (double) input.gets() * i * BYTES_PER_PROBE;
+            if (i + 1 >= NEWEST_RUNS_MIN && gain > cost && cost <= pressure.patienceBytes()) {
                 var into = new Plan.Target(target.id(), target.level());
                 var compaction = new Tree.Compaction(upper.subList(0, i), into);
                 best = new Option(gain, cost, () -> steps.of(compaction));

@@ -44,9 +44,6 @@ public final class CompactionTask implements Task {
     /** Polling interval while a flush is being prepared, or a writer waits for one. */
     private static final long SOON_MILLIS = 5;
 
-    /** A further run costs this many gets about as much as it costs one scan. */
-    private static final int GETS_PER_SCAN = 64;
-
     /** A closing store takes steps until it has written as much as this many full ones. */
     private static final int CLOSE_FULL_STEPS = 2;
 
@@ -84,8 +81,8 @@ public final class CompactionTask implements Task {
     /** The number of scans at the last step into the bottom level. */
     private long compactedScans;
 
-    /** The {@link #reads} at the last step of any compaction. */
-    private long compactedReads;
+    /** The {@link #excessGets} at the last step of any compaction. */
+    private long compactedGets;
 
     /** The number of scans when the task last considered a long sleep. */
     private long checkedScans;
@@ -114,6 +111,7 @@ public final class CompactionTask implements Task {
         this.requests = new CompactionRequests(context.scheduler(), signal);
         this.containment = new Containment(context);
         this.openedSequence = context.state().visibleSequence();
+        this.compactedGets = -openedSequence;
         this.rate =
                 new WriteRate(
                         openedSequence, appendedBytes.getAsLong(), context.scheduler().millis());
@@ -260,15 +258,16 @@ public final class CompactionTask implements Task {
                 manual == null ? ManualCompaction.NONE : manual.backlog(),
                 Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
                 scans() - compactedScans,
-                reads() - compactedReads);
+                Math.max(0, excessGets() - compactedGets));
     }
 
     private long scans() {
         return context.measures().scans().latency().count();
     }
 
-    private long reads() {
-        return scans() + context.measures().gets().latency().count() / GETS_PER_SCAN;
+    /** Returns the gets minus the writes, plus a constant. Many writes begin with a get. */
+    private long excessGets() {
+        return context.measures().gets().latency().count() - context.state().visibleSequence();
     }
 
     private long maintain(StepContext step, PickerInput input) throws IOException {
@@ -400,7 +399,7 @@ public final class CompactionTask implements Task {
         if (outcome != null) {
             var ignored = install(outcome.equals(Outcome.NONE) ? null : outcome);
             if (plan instanceof Plan.OfCompaction done) {
-                compactedReads = reads();
+                compactedGets = excessGets();
                 if (done.target().level() == Version.BOTTOM) {
                     compactedScans = scans();
                 }
@@ -481,7 +480,7 @@ public final class CompactionTask implements Task {
         manual = null;
         flushAtClose = flush;
         compactedScans = scans();
-        compactedReads = reads();
+        compactedGets = excessGets();
         DiskBudget budget = context.diskBudget();
         Pressure pressure = Pressure.atFullSpeed(budget.longestSegmentBytes());
         long bytesMax = CLOSE_FULL_STEPS * budget.tools().shape().stepBytes();

@@ -127,7 +127,10 @@ final class TreeFixture implements AutoCloseable {
         }
     }
 
-    /** Measures the tree, and returns the picker's input for a quiet store or one under load. */
+    /**
+     * Measures the tree, and returns the picker's input for a quiet store or one under load. Each
+     * scan comes with 64 gets.
+     */
     PickerInput input(
             long[] snapshots,
             long nowMillis,
@@ -145,7 +148,7 @@ final class TreeFixture implements AutoCloseable {
         Pressure pressure =
                 new Pressure(shape.tableBytes(), isQuiet ? 0 : Pressure.FULL_SPEED, 0, false, 0, 0);
         return new PickerInput(
-                nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans, scans);
+                nowMillis, garbage, pressure, NO_LOG, backlog, freeBytes, scans, 64 * scans);
     }
 
     /** Runs a manual compaction until nothing is left to do, and returns its plans. */
