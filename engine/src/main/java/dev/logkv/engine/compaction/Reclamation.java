@@ -47,7 +47,7 @@ final class Reclamation {
     private static final long BYTES_PER_PROBE = 8;
 
     /** Gets make a store compact at least this many runs, and so not after every flush. */
-    private static final int NEWEST_RUNS_MIN = 4;
+    private static final int NEWEST_RUNS_MIN = 5;
 
     private record Option(double gain, long cost, Supplier<Plan> step) {
 

@@ -131,12 +131,13 @@ final class PickerTest {
     }
 
     @Test
-    void pick_getsOfFourSmallUpperRuns_compactThemIntoTheOldest() throws IOException {
+    void pick_getsOfFiveSmallUpperRuns_compactThemIntoTheOldest() throws IOException {
         tree.close();
         tree = new TreeFixture(100, 2);
         bottomOf(2_000);
         flushEnds(2_000);
         long oldest = tree.version.runs().getFirst().id();
+        flushEnds(2_000);
         flushEnds(2_000);
         flushEnds(2_000);
         assertThat(pickAfter(20)).isEqualTo(new Plan.Nothing());
