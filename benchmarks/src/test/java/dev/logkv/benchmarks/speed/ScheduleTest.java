@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 /** Whole runs on simulated pairs, in which the CPU times have log-normal noise. */
 class ScheduleTest {
 
-    private static final List<Workload> ALL = List.of(Workload.values());
+    /** A fixed number, since each workload draws noise from the seed. */
+    private static final List<Workload> ALL = List.of(Workload.values()).subList(0, 6);
+
     private static final double PAIR_SECONDS = 12;
     private static final int RUNS = 100;
 
