@@ -287,10 +287,14 @@ final class DiskDirectory implements Directory {
 
     /** Returns the machine's memory or the container's limit, in bytes. */
     static long memoryOfProcess() {
-        return Math.min(
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                        .getTotalMemorySize(),
-                ControlGroup.memoryBytes(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup")));
+        long limit =
+                ControlGroup.memoryBytes(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"));
+        try {
+            var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+            return Math.min(system.getTotalMemorySize(), limit);
+        } catch (NoClassDefFoundError e) {
+            return limit; // a heap shortage has broken the initialization of the management beans
+        }
     }
 
     @Override

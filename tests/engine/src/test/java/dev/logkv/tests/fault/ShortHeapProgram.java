@@ -210,6 +210,7 @@ final class ShortHeapProgram {
             }
         }
         ballast = null;
+        System.gc(); // or G1's overhead limit may fail the allocation that frees the ballast
     }
 
     private static void check(Path directory, long count) {
