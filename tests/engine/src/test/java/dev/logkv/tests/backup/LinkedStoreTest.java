@@ -3,6 +3,7 @@ package dev.logkv.tests.backup;
 import static dev.logkv.build.Utf8.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
@@ -210,6 +211,8 @@ class LinkedStoreTest {
     }
 
     private static void link(Path from, Path to) throws IOException {
+        // Elsewhere, the JVM cannot read link counts, and the manual forbids such copies.
+        assumeTrue(from.getFileSystem().supportedFileAttributeViews().contains("unix"));
         Files.createDirectory(to);
         for (Path file : filesOf(from)) {
             Files.createLink(to.resolve(file.getFileName()), file);

@@ -300,6 +300,9 @@ class CorruptionModelTest {
         private void attempt(String bucket, Range range, Runnable read) {
             Set<String> met = new HashSet<>();
             for (var cause = attempt(read); cause != null; cause = attempt(read)) {
+                if (bucket.equals("a") && met.contains(cause.file())) {
+                    store.db().flush(); // the report omits a bucket whose creation is in the log
+                }
                 store.scheduler().runUntilIdle();
                 if (isReported(bucket, range) || cause.problem().contains("index")) {
                     return; // without an index, no key of the table can be read
