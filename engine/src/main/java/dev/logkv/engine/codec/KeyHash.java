@@ -65,7 +65,7 @@ public final class KeyHash {
         return fold(hash, FINISH);
     }
 
-    private static long fold(long left, long right) {
+    static long fold(long left, long right) {
         return (left * right) ^ Math.unsignedMultiplyHigh(left, right);
     }
 }

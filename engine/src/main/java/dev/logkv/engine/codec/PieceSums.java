@@ -6,9 +6,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory checksums of the small pieces of a mapped range that has one stored checksum. Once the
- * range has matched that checksum, a reader can verify a few of its bytes without reading the rest.
- * Pieces are aligned in the mapping, so the first and the last may be short.
+ * The {@link Fingerprint}s of the small pieces of a mapped range that has one stored checksum. Once
+ * the range has matched that checksum, a reader can verify a few of its bytes without reading the
+ * rest. Pieces are aligned in the mapping, so the first and the last may be short.
  *
  * <p>Thread-safe: racing threads record the same sums, and a sum that is not yet visible only looks
  * like a mismatch.
@@ -20,15 +20,8 @@ public final class PieceSums {
 
     public static final int PIECE_BYTES = 1 << PIECE_BITS;
 
-    /** The size of a scratch array, and the alignment of the chunks that are copied to it. */
+    /** The alignment of the chunks that {@link #record} copies. */
     private static final int CHUNK_BYTES = 2 << 10;
-
-    /**
-     * Arrays for {@link #matches}, striped by thread; a new one would be outside the CPU cache.
-     * They are not locked. If two threads use one at once, a sum mismatches, and that thread makes
-     * its own copy.
-     */
-    private static final byte[][] SCRATCH = new byte[64][CHUNK_BYTES];
 
     private final MemorySegment bytes;
     private final long from;
@@ -38,11 +31,6 @@ public final class PieceSums {
 
     /** The index in {@link #sums} of the first piece. */
     private final int first;
-
-    /** Creates the sums of a range, which are not yet {@linkplain #record recorded}. */
-    public PieceSums(MemorySegment bytes, long from, long to) {
-        this(bytes, from, to, PIECE_BITS, new int[count(from, to, PIECE_BITS)], 0);
-    }
 
     /** Creates a view of the sums that a shared array has from an index on. */
     public PieceSums(
@@ -68,7 +56,7 @@ public final class PieceSums {
             byte[] chunk = Bytes.copy(bytes, start, (int) (endOfChunk(start) - start));
             whole.update(chunk, 0, chunk.length);
             for (long at = start; at < start + chunk.length; at = endOf(at)) {
-                found[numberOf(at)] = sumOf(chunk, start, at);
+                found[numberOf(at)] = sumOf(MemorySegment.ofArray(chunk), start, at);
             }
         }
         MappedReads.settle(); // otherwise a read error would look like corruption
@@ -91,17 +79,7 @@ public final class PieceSums {
      * @param end may be past the end of the range
      */
     public boolean matches(long start, long end) {
-        if (1 << pieceBits > CHUNK_BYTES) {
-            return start >= Math.min(end, to) || copy(start, end) != null;
-        }
-        byte[] scratch = SCRATCH[(int) Thread.currentThread().threadId() & (SCRATCH.length - 1)];
-        for (long at = start; at < Math.min(end, to); at = endOfChunk(at)) {
-            long stop = Math.min(end, endOfChunk(at));
-            if (!copyAndCompare(startOf(at), endOf(stop - 1), scratch) && copy(at, stop) == null) {
-                return false;
-            }
-        }
-        return true;
+        return matches(bytes, 0, startOf(start), Math.min(end, to));
     }
 
     /**
@@ -109,8 +87,11 @@ public final class PieceSums {
      * begin at {@code startOf(start)}, or null if one does not match.
      */
     public byte @Nullable [] copy(long start, long end) {
-        byte[] copy = new byte[(int) (endOf(end - 1) - startOf(start))];
-        return copyAndCompare(startOf(start), endOf(end - 1), copy) ? copy : null;
+        long copyStart = startOf(start);
+        byte[] copy = Bytes.copy(bytes, copyStart, (int) (endOf(end - 1) - copyStart));
+        return matches(MemorySegment.ofArray(copy), copyStart, copyStart, copyStart + copy.length)
+                ? copy
+                : null;
     }
 
     /** Returns the start of the piece that contains an offset. */
@@ -118,18 +99,15 @@ public final class PieceSums {
         return Math.max(from, offset >> pieceBits << pieceBits);
     }
 
-    private boolean copyAndCompare(long start, long end, byte[] copy) {
-        int index = first + numberOf(start);
-        int expected = sums[index]; // before the copy, so that their cache misses overlap
-        MemorySegment.copy(bytes, Layouts.U8, start, copy, 0, (int) (end - start));
-        for (long at = start; sumOf(copy, start, at) == expected; expected = sums[++index]) {
-            at = endOf(at);
-            if (at == end) {
-                return true;
+    /** Compares pieces in the mapping, or in a copy of it from an offset on. */
+    private boolean matches(MemorySegment source, long sourceStart, long start, long end) {
+        for (long at = start; at < end; at = endOf(at)) {
+            if (sums[first + numberOf(at)] != sumOf(source, sourceStart, at)) {
+                MappedReads.settle(); // otherwise a read error would look like corruption
+                return false;
             }
         }
-        MappedReads.settle(); // otherwise a read error would look like corruption
-        return false;
+        return true;
     }
 
     private long endOf(long offset) {
@@ -144,10 +122,8 @@ public final class PieceSums {
         return (int) ((offset >> pieceBits) - (from >> pieceBits));
     }
 
-    private int sumOf(byte[] copy, long copyStart, long piece) {
-        CRC32C crc = new CRC32C();
-        crc.update(copy, (int) (piece - copyStart), (int) (endOf(piece) - piece));
-        return (int) crc.getValue();
+    private int sumOf(MemorySegment source, long sourceStart, long piece) {
+        return Fingerprint.of(source, piece - sourceStart, (int) (endOf(piece) - piece));
     }
 
     private static int count(long from, long to, int pieceBits) {

@@ -1,22 +1,24 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Fingerprint;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.SoftReference;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.IntToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies an operation by the checksum of its record. A long record gets {@link PieceSums} at its
- * second use, so that later reads of one operation of a large batch do not cost the whole batch.
+ * Verifies an operation by the checksum of its record. The operations of a long record get {@link
+ * Fingerprint}s at its first use, so that later reads of one of them do not cost the whole batch.
  * Thread-safe; a race only reads a record twice.
  */
 public final class RecordVerifier implements LogVerifier {
@@ -24,24 +26,24 @@ public final class RecordVerifier implements LogVerifier {
     /** The bytes that {@link #verifyAll} copies at a time. */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** The least length of a long record, and the distance between the entries of the directory. */
-    private static final int LONG_BYTES = 1 << 10;
+    /** The least length of a long record. */
+    private static final int LONG_BYTES = 256;
+
+    /** The number of operations whose fingerprints are allocated together. */
+    private static final int PAGE_OPERATIONS = 256;
+
+    private static final long[] @Nullable [] NO_PAGES = {};
 
     private final MemorySegment bytes;
     private final SegmentHeader header;
     private final long seed;
 
     /**
-     * For each multiple of {@link #LONG_BYTES}, the sums of the long record at that offset. Empty
-     * until there are any.
+     * By the number of an operation, the fingerprint of its header and key in the high half, and
+     * that of its value in the low half. A missing one looks like a mismatch, so a small heap may
+     * drop them.
      */
-    private volatile @Nullable PieceSums[] directory = {};
-
-    /**
-     * A bit for each {@link #LONG_BYTES}: whether the long record that starts there has been used.
-     * Many are used only once, and their sums would be garbage in the old generation.
-     */
-    private volatile long[] used = {};
+    private volatile SoftReference<long[] @Nullable []> pages = new SoftReference<>(NO_PAGES);
 
     RecordVerifier(MemorySegment bytes, SegmentHeader header) {
         this.bytes = bytes;
@@ -121,12 +123,8 @@ public final class RecordVerifier implements LogVerifier {
     @Override
     public void verify(int number, IntToLongFunction offsets, boolean withValue) {
         long offset = offsets.applyAsLong(number);
-        PieceSums sums = sumsAt(offset);
-        boolean isIntact =
-                sums == null
-                        ? isRecordIntact(number, offsets, withValue)
-                        : isIntact(sums, offset, withValue);
-        if (!isIntact) {
+        if (!hasFingerprint(number, offset, withValue)
+                && !isRecordIntact(number, offsets, withValue)) {
             MappedReads.settle(); // otherwise a read error would look like corruption
             throw new LogKVException.Corruption(
                     SegmentFiles.name(header.number()),
@@ -135,29 +133,30 @@ public final class RecordVerifier implements LogVerifier {
         }
     }
 
-    private @Nullable PieceSums sumsAt(long offset) {
-        @Nullable PieceSums[] known = directory;
-        int first = (int) (offset / LONG_BYTES);
-        for (int i = first; i <= first + 1 && i < known.length; i++) {
-            PieceSums sums = known[i];
-            if (sums != null && sums.contains(offset)) {
-                return sums;
-            }
+    private boolean hasFingerprint(int number, long offset, boolean withValue) {
+        long[] @Nullable [] known = Objects.requireNonNullElse(pages.get(), NO_PAGES);
+        int index = number / PAGE_OPERATIONS;
+        long[] page = index < known.length ? known[index] : null;
+        long expected = page == null ? 0 : page[number % PAGE_OPERATIONS];
+        if (expected == 0) {
+            return false;
         }
-        return null;
+        try {
+            // A corrupt header gives wrong lengths, but is itself among the verified bytes.
+            Operation operation = new Operation().at(bytes, offset);
+            return ofKey(offset, operation) == (int) (expected >>> Integer.SIZE)
+                    && (!withValue || ofValue(operation) == (int) expected);
+        } catch (IndexOutOfBoundsException corruptHeader) {
+            return false;
+        }
     }
 
-    private boolean isIntact(PieceSums sums, long offset, boolean withValue) {
-        // A corrupt header gives a wrong end, but is itself among the verified bytes.
-        long headerEnd = offset + Operation.HEADER_BYTES_MAX;
-        if (headerEnd > bytes.byteSize() && !sums.matches(offset, headerEnd)) {
-            return false; // decoding it could read past the mapping
-        }
-        long end =
-                withValue
-                        ? Operation.endOf(bytes, offset)
-                        : new Operation().at(bytes, offset).valueOffset();
-        return sums.matches(offset, Math.max(end, headerEnd));
+    private int ofKey(long offset, Operation operation) {
+        return Fingerprint.of(bytes, offset, (int) (operation.valueOffset() - offset));
+    }
+
+    private int ofValue(Operation operation) {
+        return Fingerprint.of(bytes, operation.valueOffset(), operation.valueBytes());
     }
 
     /**
@@ -172,57 +171,48 @@ public final class RecordVerifier implements LogVerifier {
                 continue;
             }
             long end = record + bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
-            if (end > offset && end <= bytes.byteSize()) {
-                boolean needsAll =
-                        withValue
-                                && first == number
-                                && end - record > LONG_BYTES
-                                && Operation.countChecked(bytes, offset, end) == 1;
-                if (matches(record, end, needsAll)) {
-                    return true;
-                }
+            if (end > offset && end <= bytes.byteSize() && matches(record, end, first, withValue)) {
+                return true;
             }
         }
         return false;
     }
 
-    private boolean matches(long record, long end, boolean needsAll) {
+    /**
+     * The fingerprints come first, so the checksum also covers the time in which they are taken.
+     */
+    private boolean matches(long record, long end, int firstNumber, boolean withValue) {
+        long operations = record + RecordFormat.HEADER_BYTES;
+        int count = end - record < LONG_BYTES ? 0 : Operation.countChecked(bytes, operations, end);
+        boolean needsAll = withValue && count == 1;
+        long[] fingerprints = new long[needsAll ? 0 : Math.max(count, 0)];
+        Operation operation = new Operation();
+        for (int i = 0; i < fingerprints.length; i++, operations = operation.end()) {
+            long ofKey = ofKey(operations, operation.at(bytes, operations));
+            fingerprints[i] = ofKey << Integer.SIZE | Integer.toUnsignedLong(ofValue(operation));
+        }
         long from = record + RecordFormat.LENGTH;
         int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
-        if (needsAll || end - from < LONG_BYTES || isFirstUse(from)) {
-            int crc = StoredChecksum.of(bytes, from, end - from);
-            return RecordEncoder.checksum(crc, seed, record) == stored;
-        }
-        PieceSums sums = new PieceSums(bytes, from, end);
-        boolean matches = sums.record(crc -> RecordEncoder.checksum(crc, seed, record) == stored);
-        if (matches) {
-            keep(sums, from, end);
+        int crc = StoredChecksum.of(bytes, from, end - from);
+        boolean matches = RecordEncoder.checksum(crc, seed, record) == stored;
+        for (int i = 0; matches && i < fingerprints.length; i++) {
+            pageOf(firstNumber + i)[(firstNumber + i) % PAGE_OPERATIONS] = fingerprints[i];
         }
         return matches;
     }
 
-    private boolean isFirstUse(long from) {
-        long[] bits = used;
-        if (bits.length == 0) {
-            bits = new long[(int) (bytes.byteSize() / LONG_BYTES / Long.SIZE) + 1];
-            used = bits;
+    private long[] pageOf(int number) {
+        long[] @Nullable [] known = Objects.requireNonNullElse(pages.get(), NO_PAGES);
+        int index = number / PAGE_OPERATIONS;
+        if (index >= known.length) {
+            known = Arrays.copyOf(known, 2 * index + 1);
+            pages = new SoftReference<>(known);
         }
-        int bit = (int) (from / LONG_BYTES);
-        boolean isFirst = (bits[bit / Long.SIZE] & 1L << bit) == 0;
-        bits[bit / Long.SIZE] |= 1L << bit;
-        return isFirst;
-    }
-
-    private void keep(PieceSums sums, long from, long to) {
-        @Nullable PieceSums[] known = directory;
-        if (known.length == 0) {
-            known = new PieceSums[(int) Math.ceilDiv(bytes.byteSize(), LONG_BYTES)];
-            directory = known;
+        long[] page = known[index];
+        if (page == null) {
+            page = new long[PAGE_OPERATIONS];
+            known[index] = page;
         }
-        Arrays.fill(
-                known,
-                (int) Math.ceilDiv(from, LONG_BYTES),
-                (int) Math.ceilDiv(to, LONG_BYTES),
-                sums);
+        return page;
     }
 }

@@ -87,6 +87,7 @@ public final class Memtable implements AutoCloseable {
     // Used by the writer only.
     private final Operation operation = new Operation();
     private final Operation candidate = new Operation();
+    private final long[] nextHashes = new long[2 * EntryTable.BATCH];
     private long keys;
     private int lastBucket = BucketOrders.NO_BUCKET;
 
@@ -141,8 +142,12 @@ public final class Memtable implements AutoCloseable {
      */
     public void index(long from, long to) {
         long at = from;
+        long touched = from;
         while (at < to) {
             operation.at(log, at);
+            if (at >= touched && operation.end() < to) {
+                touched = touchFrom(at, to);
+            }
             if (count.getPlain() * MemtableLayout.ENTRY_BYTES == entries.byteSize()) {
                 growEntries(entries.byteSize());
             }
@@ -160,6 +165,24 @@ public final class Memtable implements AutoCloseable {
             at = operation.end();
         }
         MappedReads.settle(); // the keys of earlier operations were read, too
+    }
+
+    /** Prefetches what indexing the next operations of a batch reads, and returns their end. */
+    private long touchFrom(long from, long to) {
+        long at = from;
+        int count = 0;
+        for (; at < to && count < nextHashes.length; at = candidate.end()) {
+            candidate.at(log, at);
+            nextHashes[count++] =
+                    KeyHash.of(
+                            hashSeed,
+                            candidate.bucket(),
+                            log,
+                            candidate.keyOffset(),
+                            candidate.keyBytes());
+        }
+        touch(nextHashes, count);
+        return at;
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.cache.SideArray;
 import dev.logkv.engine.cache.WarmPages;
+import dev.logkv.engine.codec.Fingerprint;
 import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.codec.Touches;
@@ -145,7 +146,9 @@ final class Locator {
         }
         long at = lineOffset(line);
         int[] known = verifiesAlways ? sums.get() : null;
-        if (known == null ? verifiesAlways : !pieces(page, known).matches(at, at + 1)) {
+        if (known == null
+                ? verifiesAlways
+                : known[(int) line] != Fingerprint.of(file, at, LocatorLayout.LINE_BYTES)) {
             verify(page);
         }
         return at;

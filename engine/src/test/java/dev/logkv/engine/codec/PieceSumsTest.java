@@ -14,7 +14,9 @@ class PieceSumsTest {
 
     private final byte[] bytes = randomBytes();
     private final int stored = StoredChecksum.of(Arrays.copyOfRange(bytes, FROM, TO));
-    private final PieceSums sums = new PieceSums(MemorySegment.ofArray(bytes), FROM, TO);
+    private final PieceSums sums =
+            new PieceSums(
+                    MemorySegment.ofArray(bytes), FROM, TO, PieceSums.PIECE_BITS, new int[21], 0);
 
     @Test
     void matches_anyByteChanged_failsOnlyInItsPiece() {
