@@ -8,6 +8,8 @@ import dev.logkv.server.testing.RespClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +86,43 @@ class LookupsTest {
 
         assertThat(pipeline(List.copyOf(replies.keySet())))
                 .containsExactlyElementsOf(replies.values());
+    }
+
+    @Test
+    void transaction_readsNothingByItself() {
+        pipeline(each("HSET h f# v"));
+        singleReads.set(0);
+        var commands = new ArrayList<>(List.of("MULTI"));
+        commands.addAll(each("HGET h f#"));
+        commands.add("EXEC");
+
+        assertThat(pipeline(commands).getLast())
+                .isEqualTo(Collections.nCopies(MEMBERS, "v").toString());
+
+        assertThat(singleReads).hasValue(0);
+    }
+
+    /** The lookups expect the database and the collection's id from before these commands. */
+    @Test
+    void wrongGuesses_changeNoReply() {
+        pipeline(each("HSET h f# old"));
+        pipeline(each("HSET g f# other"));
+        pipeline(List.of("SET a 0", "SELECT 1", "SET a 1", "SELECT 0"));
+        var replies = new LinkedHashMap<String, String>();
+        replies.put("RENAME g h", "+OK");
+        replies.put("HGET h f1", "other");
+        replies.put("HSET h f2 new", ":0");
+        replies.put("HMGET h f2 f3", "[new, other]");
+        replies.put("MULTI", "+OK");
+        replies.put("DISCARD", "+OK");
+        replies.put("SELECT 1", "+OK");
+        replies.put("GET a", "1");
+        replies.put("SWAPDB 0 1", "+OK");
+        replies.put("INCR a", ":1");
+
+        assertThat(pipeline(List.copyOf(replies.keySet())))
+                .containsExactlyElementsOf(replies.values());
+        assertThat(pipeline(List.of("GET a", "HGET h f2"))).containsExactly("1", "new");
     }
 
     @Test

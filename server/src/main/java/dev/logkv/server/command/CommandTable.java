@@ -59,17 +59,6 @@ public final class CommandTable {
         return subcommand;
     }
 
-    /** Returns the command of a request, or null if it is unknown or the arity is wrong. */
-    public @Nullable Command findIfValid(byte[][] request) {
-        try {
-            Command command = find(request);
-            checkArity(command, request);
-            return command;
-        } catch (CommandException _) {
-            return null;
-        }
-    }
-
     /** Fails if a request has the wrong number of arguments for its command. */
     public static void checkArity(Command command, byte[][] request) {
         if (command.arity() >= 0

@@ -248,8 +248,8 @@ public final class Client implements Transport.Receiver {
     }
 
     /** See {@link Intake#admitEarly}. */
-    public @Nullable Run admitEarly(Owner lane, Run first, byte[][] arguments) {
-        return intake.admitEarly(this, lane, first, arguments);
+    public @Nullable Run admitEarly(Owner lane, Run first, Parsed request) {
+        return intake.admitEarly(this, lane, first, request);
     }
 
     private @Nullable Pending admitIn(@Nullable Owner lane) {

@@ -16,21 +16,12 @@ public final class ClientInput {
     /** Input is not read while a client that can run has this much of it queued. */
     private static final long QUEUED_BYTES_MAX = 128 << 10;
 
-    /** The number of requests that are parsed ahead, for the sake of their disk reads. */
-    private static final int AHEAD_MAX = 63;
-
     private final Transport transport;
     private final RequestParser parser;
     private @Nullable Pending pending;
     private long pendingBytes;
-    private final ArrayDeque<byte[][]> ahead = new ArrayDeque<>(0);
+    private final ArrayDeque<Parsed> ahead = new ArrayDeque<>(0);
     private long aheadBytes;
-
-    /** How many of the requests ahead {@link #lookAhead} has shown. */
-    private int shown;
-
-    /** Whether it shows no more until those have run. */
-    private boolean isAheadClosed;
 
     /** The error that follows the requests ahead. */
     private @Nullable ProtocolException aheadError;
@@ -53,16 +44,14 @@ public final class ClientInput {
     }
 
     /** Parses the next request, or returns null if it has not arrived completely. */
-    public byte @Nullable [][] parse(boolean isAuthenticated) throws ProtocolException {
+    public @Nullable Parsed parse(boolean isAuthenticated) throws ProtocolException {
         if (!ahead.isEmpty()) {
             return takePeeked();
         }
         if (aheadError != null) {
             throw aheadError;
         }
-
-        isAheadClosed = false;
-        byte[][] request = parseNext(isAuthenticated);
+        Parsed request = parseNext(isAuthenticated);
         if (request != null) {
             stampedRequests = Math.max(0, stampedRequests - 1);
         }
@@ -89,43 +78,29 @@ public final class ClientInput {
         return stampedRequests > ahead.size();
     }
 
-    private byte @Nullable [][] parseNext(boolean isAuthenticated) throws ProtocolException {
+    private @Nullable Parsed parseNext(boolean isAuthenticated) throws ProtocolException {
         byte[][] request = parser.next(isAuthenticated);
         if (request != null && parser.queuedChunks() >= chunksSinceStamp) {
             stampedRequests++;
         }
-        return request;
+        return request == null ? null : new Parsed(request);
     }
 
     /**
-     * Parses some further requests of an authenticated client early, and shows each once.
+     * Shows the next requests of an authenticated client, which it parses early if needed.
      *
      * @param visitor returns false for a request that must run before the next is parsed
      */
-    public void lookAhead(Predicate<byte[][]> visitor) {
-        int[] index = {0};
-        peek(
-                isAheadClosed ? 0 : AHEAD_MAX,
-                request -> {
-                    if (index[0]++ == shown) {
-                        shown++;
-                        isAheadClosed = !visitor.test(request);
-                    }
-                    return !isAheadClosed;
-                });
-    }
-
-    /** Like {@link #lookAhead}, but always starts with the next request. */
-    public void peek(int countMax, Predicate<byte[][]> visitor) {
+    public void peek(int countMax, Predicate<Parsed> visitor) {
         int count = 0;
-        for (byte[][] request : ahead) {
+        for (Parsed request : ahead) {
             if (count++ == countMax || !visitor.test(request)) {
                 return;
             }
         }
         try {
             while (aheadError == null && ahead.size() < countMax && aheadBytes < QUEUED_BYTES_MAX) {
-                byte[][] request = parseNext(true);
+                Parsed request = parseNext(true);
                 if (request == null) {
                     return;
                 }
@@ -140,11 +115,9 @@ public final class ClientInput {
     }
 
     /** Removes the next request, which {@link #peek} has shown. */
-    public byte[][] takePeeked() {
-        byte[][] request = ahead.remove();
-        aheadBytes -= RequestParser.heapBytes(request);
-        isAheadClosed &= shown > 0;
-        shown = Math.max(0, shown - 1);
+    public Parsed takePeeked() {
+        Parsed request = ahead.remove();
+        aheadBytes -= request.heapBytes();
         stampedRequests = Math.max(0, stampedRequests - 1);
         return request;
     }
@@ -152,8 +125,7 @@ public final class ClientInput {
     /** Keeps a request as the next to run. */
     public void hold(Pending next) {
         pending = next;
-        pendingBytes =
-                next.request() instanceof Run run ? RequestParser.heapBytes(run.arguments()) : 0;
+        pendingBytes = next.request() instanceof Run run ? run.parsed().heapBytes() : 0;
     }
 
     public boolean hasPending() {
@@ -205,9 +177,9 @@ public final class ClientInput {
         chunksSinceStamp++;
     }
 
-    void append(byte[][] request) {
+    void append(Parsed request) {
         ahead.add(request);
-        aheadBytes += RequestParser.heapBytes(request);
+        aheadBytes += request.heapBytes();
     }
 
     void end() {

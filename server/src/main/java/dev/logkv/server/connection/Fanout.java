@@ -1,7 +1,6 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.connection.ClientState.Reason;
-import dev.logkv.server.resp.RequestParser;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -45,9 +44,9 @@ public final class Fanout {
 
     /** Moves the client's next {@linkplain ClientInput#peek peeked} request to a shard's branch. */
     public void add(int shard) {
-        byte[][] request = client.input().takePeeked();
+        Parsed request = client.input().takePeeked();
         next(shard).input().append(request);
-        bytes += RequestParser.heapBytes(request);
+        bytes += request.heapBytes();
     }
 
     public void start() {

@@ -21,7 +21,7 @@ public interface Intake {
      *
      * @param first the request that was admitted last, in that lane's current round
      */
-    @Nullable Run admitEarly(Client client, Owner lane, Run first, byte[][] arguments);
+    @Nullable Run admitEarly(Client client, Owner lane, Run first, Parsed request);
 
     /** Returns the lane that runs the jobs of a client that no lane owns. */
     Owner home();

@@ -24,10 +24,9 @@ public sealed interface Request {
      * @param gather its progress, if it runs on several shards
      * @param retry null in its first attempt
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Run(
             Command command,
-            byte[][] arguments,
+            Parsed parsed,
             @Nullable User user,
             int slot,
             SlotRange shard,
@@ -36,8 +35,12 @@ public sealed interface Request {
             @Nullable Retry retry)
             implements Request {
 
-        public Run(Command command, byte[][] arguments, @Nullable User user) {
-            this(command, arguments, user, Slots.NONE, SlotRange.ALL, 0, null, null);
+        public Run(Command command, Parsed parsed, @Nullable User user) {
+            this(command, parsed, user, Slots.NONE, SlotRange.ALL, 0, null, null);
+        }
+
+        public byte[][] arguments() {
+            return parsed.arguments();
         }
 
         /** Returns whether it runs some kind of command, itself or in its session's transaction. */
@@ -66,23 +69,24 @@ public sealed interface Request {
         }
 
         public Run at(int slot, SlotRange shard, int nextScanSlot) {
-            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
+            return new Run(command, parsed, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run with(Gather gather) {
-            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
+            return new Run(command, parsed, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run with(Retry retry) {
-            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
+            return new Run(command, parsed, user, slot, shard, nextScanSlot, gather, retry);
         }
 
         public Run withoutRetry() {
-            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, null);
+            return new Run(command, parsed, user, slot, shard, nextScanSlot, gather, null);
         }
 
         public Run with(byte[][] arguments) {
-            return new Run(command, arguments, user, slot, shard, nextScanSlot, gather, retry);
+            return new Run(
+                    command, new Parsed(arguments), user, slot, shard, nextScanSlot, gather, retry);
         }
     }
 

@@ -5,8 +5,8 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Scan;
-import dev.logkv.server.storage.StoredRead;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -110,9 +110,9 @@ public final class Database {
 
     /** Looks up a key like {@link #item(byte[])}, as a {@linkplain Item header}. */
     public Item header(byte[] name) {
-        byte[] entryKey = entryKey(name);
-        byte[] start = bucket(Layout.KEYS).getStart(entryKey, Item.headerBytes(name));
-        return lookedUp(new Item(this, name, entryKey).readHeader(start));
+        Cell entry = cellOf(name);
+        byte[] start = bucket(Layout.KEYS).getStart(entry, Item.headerBytes(name));
+        return lookedUp(new Item(this, name, entry).readHeader(start));
     }
 
     /** Looks up a key like {@link #item(byte[])}, and fails the command if it has another type. */
@@ -128,20 +128,17 @@ public final class Database {
 
     /** Brings a key's entry into memory, without copying it. */
     public void load(byte[] name) {
-        bucket(Layout.KEYS).contains(entryKey(name));
+        bucket(Layout.KEYS).contains(cellOf(name).key());
     }
 
-    /**
-     * {@linkplain BucketView#plan Plans} the read of a key's entry, unless another shard has it.
-     */
-    public @Nullable StoredRead plan(byte[] name) {
-        byte[] entryKey = entryKey(name);
-        return owns(entryKey) ? bucket(Layout.KEYS).plan(entryKey) : null;
+    /** {@linkplain BucketView#plan Plans} the read of a key's entry. */
+    Cell plan(byte[] name, int slot) {
+        return bucket(Layout.KEYS).plan(newCell(name, slot));
     }
 
     /** Returns the elements of the key of a planned read, or null if it has none. */
-    public @Nullable Elements elementsAt(StoredRead entry) {
-        Item header = headerAt(entry.key());
+    public @Nullable Elements elementsAt(Cell entry) {
+        Item header = headerAt(entry);
         return header.isInline() ? null : header.elements();
     }
 
@@ -320,7 +317,7 @@ public final class Database {
                 Names.isLong(name.length)
                         ? entry.value()
                         : entry.valueStart(Item.headerBytes(name));
-        return new Item(this, name, entry.key()).readHeader(start);
+        return new Item(this, name, new Cell(entry.key())).readHeader(start);
     }
 
     /**
@@ -351,10 +348,13 @@ public final class Database {
 
     /** Reads the header of an entry as it is, even if it has expired. */
     Item headerAt(byte[] entryKey) {
-        byte[] name = storedName(entryKey);
+        return headerAt(new Cell(entryKey));
+    }
+
+    private Item headerAt(Cell entry) {
+        byte[] name = storedName(entry.key());
         long length = Names.isLong(name.length) ? Long.MAX_VALUE : Item.headerBytes(name);
-        return new Item(this, name, entryKey)
-                .readHeader(bucket(Layout.KEYS).getStart(entryKey, length));
+        return new Item(this, name, entry).readHeader(bucket(Layout.KEYS).getStart(entry, length));
     }
 
     BucketView bucket(String name) {
@@ -397,8 +397,9 @@ public final class Database {
     }
 
     private Item read(byte[] name) {
-        byte[] entryKey = entryKey(name);
-        return new Item(this, name, entryKey).read(bucket(Layout.KEYS).get(entryKey));
+        Cell entry = cellOf(name);
+        return new Item(this, name, entry)
+                .read(bucket(Layout.KEYS).getStart(entry, Long.MAX_VALUE));
     }
 
     private Item lookedUp(Item item) {
@@ -460,9 +461,14 @@ public final class Database {
         return Bytes.concat(new byte[] {keyspace.partition(index)}, key);
     }
 
-    private byte[] entryKey(byte[] name) {
-        long position = cursorOf(Slots.of(name)) | keyspace.hash(name) >>> Slots.BITS;
-        return entryKey(position, Names.stored(name));
+    private Cell cellOf(byte[] name) {
+        Cell resolved = keyspace.resolved(name, ~keyspace.partition(index));
+        return resolved != null ? resolved : newCell(name, Slots.of(name));
+    }
+
+    private Cell newCell(byte[] name, int slot) {
+        long position = cursorOf(slot) | keyspace.hash(name) >>> Slots.BITS;
+        return new Cell(entryKey(position, Names.stored(name)));
     }
 
     private byte[] entryKey(long position, byte[] storedName) {

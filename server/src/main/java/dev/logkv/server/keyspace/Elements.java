@@ -3,8 +3,9 @@ package dev.logkv.server.keyspace;
 import dev.logkv.Range;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Scan;
-import dev.logkv.server.storage.StoredRead;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,51 +21,73 @@ public final class Elements {
     private static final int MEASURED_MAX = 1 << 16;
 
     private final BucketView bucket;
-    private final byte[] prefix;
+    private final long id;
 
     Elements(BucketView bucket, long id) {
         this.bucket = bucket;
-        this.prefix = Bytes.ofLong(id);
+        this.id = id;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    /** Returns the cell by which the bucket knows a key. */
+    public Cell cell(byte[] key) {
+        return new Cell(absolute(key));
     }
 
     public byte @Nullable [] get(byte[] key) {
-        return bucket.get(Bytes.concat(prefix, key));
+        return get(cell(key));
+    }
+
+    public byte @Nullable [] get(Cell key) {
+        return bucket.getStart(key, Long.MAX_VALUE);
+    }
+
+    public boolean contains(byte[] key) {
+        return bucket.contains(absolute(key));
     }
 
     /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
-    public long valueLength(byte[] key) {
-        return bucket.valueLength(Bytes.concat(prefix, key));
+    public long valueLength(Cell key) {
+        return bucket.valueLength(key);
     }
 
     /** See {@link BucketView#plan}. */
-    public @Nullable StoredRead plan(byte[] key) {
-        return bucket.plan(Bytes.concat(prefix, key));
+    Cell plan(byte[] key) {
+        return bucket.plan(cell(key));
     }
 
     /** See {@link BucketView#getShared}. */
     public byte @Nullable [] getShared(byte[] key) {
-        return bucket.getShared(Bytes.concat(prefix, key));
+        return bucket.getShared(absolute(key));
     }
 
     public void put(byte[] key, byte[] value) {
-        bucket.put(Bytes.concat(prefix, key), value);
+        set(cell(key), value);
     }
 
     public void delete(byte[] key) {
-        bucket.delete(Bytes.concat(prefix, key));
+        set(cell(key), null);
+    }
+
+    /** See {@link BucketView#set}. */
+    public void set(Cell key, byte @Nullable [] value) {
+        bucket.set(key, value);
     }
 
     /** Deletes the lowest or the highest keys, which are given from that end on. */
     public void deleteFirst(boolean highest, List<byte[]> keys) {
         var absoluteKeys = new ArrayList<byte[]>(keys.size());
-        keys.forEach(key -> absoluteKeys.add(Bytes.concat(prefix, key)));
-        Range all = Range.prefix(prefix);
+        keys.forEach(key -> absoluteKeys.add(absolute(key)));
+        Range all = all();
         bucket.deleteFirst(highest ? all.reversed() : all, absoluteKeys);
     }
 
     /** Counts keys that leave its low end, and returns how many have done so in a row. */
     public long countPops(long count) {
-        return bucket.countPops(Range.prefix(prefix), count);
+        return bucket.countPops(all(), count);
     }
 
     /** Deletes a range that is known to have many keys, without reading it. */
@@ -90,7 +113,7 @@ public final class Elements {
 
     /** Opens a scan in the range's direction. The caller must close it. */
     public Scan scan(Range range) {
-        return bucket.scan(absolute(range), prefix.length);
+        return bucket.scan(absolute(range), Long.BYTES);
     }
 
     /**
@@ -99,12 +122,15 @@ public final class Elements {
      */
     long diskBytes(long bytesMax, long probableCount) {
         long bytes = 0;
-        try (Scan scan = bucket.scan(Range.prefix(prefix))) {
+        try (Scan scan = bucket.scan(all())) {
             for (int count = 0; bytes < bytesMax && scan.next(); count++) {
                 if (count == MEASURED_MAX) {
                     return Math.min(bytesMax, bytes / count * Math.max(count, probableCount));
                 }
-                bytes += bucket.valueLength(scan.key()) + scan.key().length + ENTRY_OVERHEAD_BYTES;
+                bytes +=
+                        bucket.valueLength(new Cell(scan.key()))
+                                + scan.key().length
+                                + ENTRY_OVERHEAD_BYTES;
             }
         }
         return bytes;
@@ -127,8 +153,16 @@ public final class Elements {
         byte[] to = range.to();
         Range absolute =
                 Range.of(
-                        from == null ? prefix : Bytes.concat(prefix, from),
-                        to == null ? Range.prefix(prefix).to() : Bytes.concat(prefix, to));
+                        from == null ? Bytes.ofLong(id) : absolute(from),
+                        to == null ? all().to() : absolute(to));
         return range.isReversed() ? absolute.reversed() : absolute;
+    }
+
+    private byte[] absolute(byte[] key) {
+        return ByteBuffer.allocate(Long.BYTES + key.length).putLong(id).put(key).array();
+    }
+
+    private Range all() {
+        return Range.prefix(Bytes.ofLong(id));
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.server.keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Cell;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class Item {
             1 + 2 * Long.BYTES + 2 * Varints.BYTES_MAX + FieldDeadlines.Summary.BYTES;
 
     private final Database database;
-    private final byte[] entryKey;
+    private final Cell cell;
     private byte[] name;
     private Type type = Type.NONE;
     private long deadline = NO_DEADLINE;
@@ -58,10 +59,10 @@ public final class Item {
     private long storedFieldDeadline = NO_DEADLINE;
 
     /** Creates the handle of an absent key. */
-    Item(Database database, byte[] name, byte[] entryKey) {
+    Item(Database database, byte[] name, Cell cell) {
         this.database = database;
         this.name = name;
-        this.entryKey = entryKey;
+        this.cell = cell;
     }
 
     /** Returns how much of a key's entry {@link #readHeader} needs. */
@@ -226,7 +227,7 @@ public final class Item {
     public void save() {
         assert exists();
         tightenFields();
-        database.bucket(Layout.KEYS).put(entryKey, encode());
+        database.bucket(Layout.KEYS).set(cell, encode());
         modified(true);
     }
 
@@ -236,7 +237,7 @@ public final class Item {
      */
     public void saveUnobserved() {
         assert stored && deadline == storedDeadline;
-        database.bucket(Layout.KEYS).put(entryKey, encode());
+        database.bucket(Layout.KEYS).set(cell, encode());
     }
 
     /** Has the clients that wait for this key check their conditions, as saving it does. */
@@ -249,7 +250,7 @@ public final class Item {
         boolean existed = stored;
         reset(Type.NONE);
         if (existed) {
-            database.bucket(Layout.KEYS).delete(entryKey);
+            database.bucket(Layout.KEYS).set(cell, null);
             modified(false);
         }
         return existed;
@@ -293,7 +294,7 @@ public final class Item {
      * readable. It must be passed to {@link #install}, and never be saved.
      */
     public Item draft() {
-        return new Item(database, name, entryKey);
+        return new Item(database, name, cell);
     }
 
     /** Replaces any value with a {@link #draft}, and removes the deadline. The caller saves. */
@@ -319,7 +320,7 @@ public final class Item {
     /** Counts as a use of the key for LRU eviction, even if the client's commands do not. */
     public void touch() {
         if (exists()) {
-            keyspace().touch(entryKey);
+            keyspace().touch(cell.key());
         }
     }
 
@@ -331,8 +332,8 @@ public final class Item {
 
     /** Estimates the disk space of the stored key; see {@link Elements#diskBytes}. */
     long diskBytes(long bytesMax) {
-        long keyBytes = (long) entryKey.length + Elements.ENTRY_OVERHEAD_BYTES;
-        long bytes = keyBytes + database.bucket(Layout.KEYS).valueLength(entryKey);
+        long keyBytes = (long) cell.key().length + Elements.ENTRY_OVERHEAD_BYTES;
+        long bytes = keyBytes + database.bucket(Layout.KEYS).valueLength(cell);
         bytes += deadline == NO_DEADLINE ? 0 : keyBytes + Long.BYTES;
         if (!isInline()) {
             for (String bucket : elementBuckets()) {
@@ -419,9 +420,9 @@ public final class Item {
     }
 
     private void modified(boolean nowStored) {
-        database.reindex(entryKey, Boolean.compare(nowStored, stored), storedDeadline, deadline);
+        database.reindex(cell.key(), Boolean.compare(nowStored, stored), storedDeadline, deadline);
         if (storedFieldDeadline != earliestFieldDeadline()) {
-            database.reindexFields(entryKey, storedFieldDeadline, earliestFieldDeadline());
+            database.reindexFields(cell.key(), storedFieldDeadline, earliestFieldDeadline());
             storedFieldDeadline = earliestFieldDeadline();
         }
         keyspace().report(new KeyEvent.Modified(key()), name);

@@ -20,6 +20,7 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
@@ -179,13 +180,15 @@ final class Dispatcher {
                         keyspace,
                         reply,
                         readyKey);
+        ResolvedKeys keys = request.parsed().keys();
+        keyspace.use(keys);
         long startNanos = timer.nanos();
         CacheMiss miss = null;
         String error = null;
         boolean isPostponed = false;
         try {
             miss =
-                    mayPark && work.lookups().isOnDisk(client, request)
+                    mayPark && keys != null && keys.isOnDisk(keyspace)
                             ? new Lookups.Foreseen()
                             : savepoints.invoke(execution, call, replyBytesMax);
         } catch (CommandException e) {

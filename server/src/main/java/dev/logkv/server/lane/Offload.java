@@ -108,8 +108,8 @@ final class Offload {
             client.input()
                     .peek(
                             countMax - 1,
-                            arguments -> {
-                                Run next = client.admitEarly(work.lane(), first, arguments);
+                            request -> {
+                                Run next = client.admitEarly(work.lane(), first, request);
                                 turn.isCut = next == null;
                                 return next != null && turn.requests.add(next);
                             });

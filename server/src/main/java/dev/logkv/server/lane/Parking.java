@@ -2,16 +2,21 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
+import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -46,6 +51,7 @@ final class Parking {
     private final Statistics statistics;
     private final Function<byte[], @Nullable Lane> laneOfKey;
     private final int readsMax;
+    private long prefetches;
 
     /**
      * Creates it, without any threads yet.
@@ -91,37 +97,66 @@ final class Parking {
      *
      * @param execution the attempt, which has been undone or has not begun
      */
+    @SuppressWarnings("ReferenceEquality") // the arguments identify a command
     void park(Workspace work, Execution execution, CacheMiss miss, long attemptNanos) {
         Client client = execution.client();
         Run request = execution.request();
         Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
-        var prefetch = new Prefetch(client, commands, laneOfKey, readsMax);
-        work.lookups().takeLoads(client, prefetch::add);
-        if (!(miss instanceof Lookups.Foreseen)) {
+        client.input().hold(new Pending(request.with(retry), null));
+        var reads = new ArrayList<>(takeLoads(request.parsed()));
+        boolean isForeseen = miss instanceof Lookups.Foreseen;
+        if (!isForeseen) {
             Step missed = execution.missed();
-            prefetch.add(
+            reads.add(
                     missed.isRehearsable()
                             ? work.rehearsals().after(miss, missed, retry::giveUp)
                             : miss::load);
-            if (request.command().has(Flag.RUNS_TRANSACTION) && retry.parks() <= 1) {
-                prefetch.addTransaction();
-            }
-            prefetch.addPipeline();
         }
+        long prefetch = ++prefetches;
+        Pipeline.walk(
+                client,
+                commands,
+                (_, next, command, arguments, database) -> {
+                    reads.addAll(takeLoads(next));
+                    if (!isForeseen && arguments != request.arguments() && next.isNewTo(prefetch)) {
+                        rehearse(Step.ahead(command, arguments, client, database), reads);
+                    }
+                    return reads.size() < readsMax;
+                });
         retry.park(attemptNanos);
         statistics.add(Counter.TOTAL_PARKS, 1);
 
         var load =
                 new Loaders.Load(
-                        prefetch.reads(),
+                        reads,
                         () -> {
                             client.endWait();
                             client.wake();
                         });
         loaders.add(load);
-        client.input().hold(new Pending(request.with(retry), null));
-        long bytes = (long) prefetch.reads().size() * READ_BYTES;
+        long bytes = (long) reads.size() * READ_BYTES;
         client.beginWait(new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));
+    }
+
+    private static List<Runnable> takeLoads(Parsed request) {
+        ResolvedKeys keys = request.keys();
+        return keys == null ? List.of() : keys.takeLoads();
+    }
+
+    /** After one miss that the lookups could not foresee, the next commands probably have more. */
+    private void rehearse(@Nullable Step step, List<Runnable> reads) {
+        if (step == null || !step.readsFurther()) {
+            return;
+        }
+        Command command = step.command();
+        List<byte[]> keys =
+                command.usesBuckets() && !command.route().spansShards()
+                        ? command.keys().keysOf(step.arguments())
+                        : step.keys();
+        Lane lane = keys.isEmpty() ? null : laneOfKey.apply(keys.getFirst());
+        if (lane != null && !lane.isOffloaded()) {
+            reads.add(lane.workspace().rehearsals().ahead(step));
+        }
     }
 
     /** Runs what has missed and cannot park, on any thread. All of its lane wait for its reads. */

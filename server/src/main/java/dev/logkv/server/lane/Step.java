@@ -47,9 +47,13 @@ record Step(
         return command.usesOnlyItsCall();
     }
 
-    /** Returns whether it usually reads only the entries of its {@link #keys}. */
-    boolean isShallow() {
-        return command.group() == Group.STRING || command.group() == Group.GENERIC;
+    /**
+     * Returns whether a rehearsal usually finds more reads than the entries of its {@link #keys}.
+     */
+    boolean readsFurther() {
+        return isRehearsable()
+                && command.group() != Group.STRING
+                && command.group() != Group.GENERIC;
     }
 
     /** Returns the Redis keys that it declares. */

@@ -25,7 +25,7 @@ final class Turns {
     private static final int FEW_COMMANDS_TIME_FACTOR = 50;
 
     /** A client with more requests yields to the others after this many. */
-    private static final int TURN_COMMANDS_MAX = 64;
+    static final int TURN_COMMANDS_MAX = 64;
 
     private final Workspace work;
     private final Owner lane;
@@ -179,7 +179,7 @@ final class Turns {
 
     private void runReady() {
         while (!isStopped && !ready.isEmpty() && hasRoom()) {
-            work.lookups().beforeTurn(ready, TURN_COMMANDS_MAX);
+            work.lookups().beforeTurn(ready);
             timer.restart(); // the lookups are not the first command's time
             Client client = ready.remove();
             if (client.state() instanceof Queued(long sinceNanos)) {

@@ -7,6 +7,7 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Intake;
 import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Answer;
@@ -85,9 +86,10 @@ public final class Admission implements Intake {
     }
 
     @Override
-    public @Nullable Run admitEarly(Client client, Owner lane, Run first, byte[][] arguments) {
+    public @Nullable Run admitEarly(Client client, Owner lane, Run first, Parsed request) {
         try {
-            Command command = commands.find(arguments);
+            byte[][] arguments = request.arguments();
+            Command command = request.command(commands);
             CommandTable.checkArity(command, arguments);
             checkAvailable(client, command);
             if (router == null
@@ -97,7 +99,7 @@ public final class Admission implements Intake {
                             && !(command.has(Flag.READONLY) && client.input().hasOneArrival()))) {
                 return null;
             }
-            return router.routeLike(first, new Run(command, arguments, first.user()));
+            return router.routeLike(first, new Run(command, request, first.user()));
         } catch (CommandException _) {
             return null; // its admission will refuse it
         }
@@ -106,8 +108,8 @@ public final class Admission implements Intake {
     private @Nullable Pending admitNext(Client client, @Nullable Owner current)
             throws ProtocolException {
         ClientSession session = client.session();
-        byte[][] arguments = client.input().parse(session.isAuthenticated());
-        if (arguments == null) {
+        Parsed request = client.input().parse(session.isAuthenticated());
+        if (request == null) {
             if (client.input().hasEnded()) {
                 client.disconnect(null);
             }
@@ -116,17 +118,17 @@ public final class Admission implements Intake {
         session.beginRequest();
         Command command;
         try {
-            command = commands.find(arguments);
+            command = request.command(commands);
         } catch (CommandException e) {
             if (session.isAuthenticated()) {
                 statistics
                         .unsupported()
-                        .add(commands, arguments, client.transport().remoteAddress());
+                        .add(commands, request.arguments(), client.transport().remoteAddress());
             }
             return refuse(client, null, e.reply(), current);
         }
         session.setLastCommand(command);
-        return checkAndRoute(client, command, arguments, current);
+        return checkAndRoute(client, command, request, current);
     }
 
     /** Repeats only those steps whose result may have changed while a request was held. */
@@ -137,7 +139,7 @@ public final class Admission implements Intake {
         }
         // A request on several shards was checked once for all, so that it is not refused halfway.
         if (run.user() != client.session().user() && run.gather() == null) {
-            return checkAndRoute(client, run.command(), run.arguments(), current);
+            return checkAndRoute(client, run.command(), run.parsed(), current);
         }
         // Outside a lane, the request has waited for a commit, during which leaders may have
         // changed.
@@ -151,9 +153,9 @@ public final class Admission implements Intake {
     }
 
     private @Nullable Pending checkAndRoute(
-            Client client, Command command, byte[][] arguments, @Nullable Owner current) {
+            Client client, Command command, Parsed request, @Nullable Owner current) {
         try {
-            check(client, command, arguments);
+            check(client, command, request.arguments());
         } catch (CommandException e) {
             String error =
                     command.has(Flag.RUNS_TRANSACTION)
@@ -162,7 +164,7 @@ public final class Admission implements Intake {
                             : e.reply();
             return refuse(client, command, error, current);
         }
-        return route(client, new Run(command, arguments, client.session().user()), current);
+        return route(client, new Run(command, request, client.session().user()), current);
     }
 
     private void check(Client client, Command command, byte[][] arguments) {

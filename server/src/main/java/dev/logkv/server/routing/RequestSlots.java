@@ -4,6 +4,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Slots;
@@ -14,10 +15,12 @@ import java.util.List;
 
 /** Finds the slot by which a request is routed. With one shard, any of its slots will do. */
 public final class RequestSlots {
+    private final Parsed parsed;
     private final int shards;
     private int slot = Slots.NONE;
 
-    private RequestSlots(int shards) {
+    private RequestSlots(Parsed parsed, int shards) {
+        this.parsed = parsed;
         this.shards = shards;
     }
 
@@ -29,7 +32,7 @@ public final class RequestSlots {
      */
     static int of(ClientSession session, Run request, int shards) {
         Command command = request.command();
-        var slots = new RequestSlots(shards);
+        var slots = new RequestSlots(request.parsed(), shards);
         Transaction transaction = session.transaction();
         if (transaction == null || !command.has(Flag.RUNS_TRANSACTION)) {
             slots.add(command, request.arguments());
@@ -43,10 +46,10 @@ public final class RequestSlots {
         return slots.slot;
     }
 
-    /** Returns the slot of a command that a script calls, as above. */
-    public static int of(Command command, byte[][] request, int shards) {
-        var slots = new RequestSlots(shards);
-        slots.add(command, request);
+    /** Returns the slot of a single command, as above. */
+    public static int of(Command command, Parsed request, int shards) {
+        var slots = new RequestSlots(request, shards);
+        slots.add(command, request.arguments());
         return slots.slot;
     }
 
@@ -82,7 +85,7 @@ public final class RequestSlots {
 
     private void addKey(byte[] name) {
         if (slot == Slots.NONE || shards > 1) {
-            add(Slots.of(name));
+            add(parsed.slotOf(name));
         }
     }
 

@@ -78,7 +78,7 @@ final class Router {
     @Nullable Run routeLike(Run other, Run request) {
         int slot =
                 RequestSlots.of(
-                        request.command(), request.arguments(), cluster.topology().shards().size());
+                        request.command(), request.parsed(), cluster.topology().shards().size());
         return slot != Slots.NONE && other.shard().contains(slot)
                 ? request.at(slot, other.shard(), 0)
                 : null;

@@ -6,6 +6,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Fanout;
+import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.keyspace.Slots;
@@ -74,15 +75,15 @@ final class Stretch {
     }
 
     /** Returns false for a barrier. */
-    private boolean add(byte[][] arguments) {
+    private boolean add(Parsed request) {
         try {
-            Command command = commands.find(arguments);
-            CommandTable.checkArity(command, arguments);
+            Command command = request.command(commands);
+            CommandTable.checkArity(command, request.arguments());
             if (command.has(Flag.BEGINS_TRANSACTION)) {
                 return openRequests++ == 0 && session.watched().isClear();
             }
             boolean endsTransaction = command.has(Flag.RUNS_TRANSACTION);
-            if (endsTransaction ? openShard == NO_SHARD : !addLocal(command, arguments)) {
+            if (endsTransaction ? openShard == NO_SHARD : !addLocal(command, request)) {
                 return false;
             }
             if (++openRequests == 1 || endsTransaction) {
@@ -98,14 +99,14 @@ final class Stretch {
         }
     }
 
-    private boolean addLocal(Command command, byte[][] arguments) {
+    private boolean addLocal(Command command, Parsed request) {
         // Clients send a script's source once, and its digest in the rest of the same pipeline.
         boolean needsScript = command.has(Flag.RUNS_SCRIPT) && !command.has(Flag.CACHES_SCRIPT);
         if (!command.isShardLocal() || (needsScript && cachesScript)) {
             return false;
         }
         cachesScript |= command.has(Flag.CACHES_SCRIPT);
-        int slot = RequestSlots.of(command, arguments, topology.shards().size());
+        int slot = RequestSlots.of(command, request, topology.shards().size());
         if (slot == Slots.NONE) {
             return false;
         }

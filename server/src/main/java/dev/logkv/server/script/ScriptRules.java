@@ -3,6 +3,7 @@ package dev.logkv.server.script;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.resp.CommandException;
@@ -80,7 +81,7 @@ public final class ScriptRules {
     private static void checkShard(
             Topology topology, Command command, byte[][] request, int scriptSlot) {
         int shards = topology.shards().size();
-        int slot = shards == 1 ? Slots.NONE : RequestSlots.of(command, request, shards);
+        int slot = shards == 1 ? Slots.NONE : RequestSlots.of(command, new Parsed(request), shards);
         if (slot != Slots.NONE
                 && (command.route().spansShards()
                         || scriptSlot == Slots.NONE

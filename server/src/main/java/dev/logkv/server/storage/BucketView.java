@@ -1,6 +1,7 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.Bucket;
+import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.server.spi.Effects;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +35,12 @@ public final class BucketView {
     /** The order of the writes is kept up for at least this many changes that no scan needs. */
     private static final int UNUSED_CHANGES_MIN = 1024;
 
+    /** A longer value is read by its command, which may need only its start. */
+    private static final int PLANNED_BYTES_MAX = 1 << 10;
+
+    /** Bounds the memory of the kept reads, which no command accounts for. */
+    private static final int KEPT_BYTES_MAX = 256 << 10;
+
     private final Overlay overlay;
     private final String name;
     private @Nullable Bucket stored;
@@ -40,8 +48,23 @@ public final class BucketView {
     /** Null to read the latest data. */
     private final @Nullable Snapshot snapshot;
 
-    /** The pending writes. They are newer than any deleted range that contains them. */
-    private final Map<Bytes, Write> writes = new LinkedHashMap<>();
+    /**
+     * The keys with a pending write or a kept read. A write is newer than any deleted range that
+     * contains it.
+     */
+    private final Map<Cell, Cell> cells = new LinkedHashMap<>();
+
+    private int writeCount;
+
+    /**
+     * The reads that were made ahead of their commands, and those that repeat, such as a script's
+     * or a tree's upper nodes. Neither a pending write nor a rollback changes what the store
+     * returned.
+     */
+    private final List<Cell> kept = new ArrayList<>();
+
+    private final List<Cell> planned = new ArrayList<>();
+    private long keptBytes;
 
     private final DeletedRanges deleted = new DeletedRanges();
 
@@ -58,9 +81,6 @@ public final class BucketView {
     private int unusedChanges;
 
     private @Nullable StoredCursor parked;
-
-    /** Null until a read is planned or kept. */
-    private @Nullable ReadCache recentReads;
 
     /** The range of the latest {@link #countPops}, and how many keys it has lost in a row. */
     private @Nullable Range queue;
@@ -88,11 +108,11 @@ public final class BucketView {
     }
 
     public byte @Nullable [] get(byte[] key) {
-        return getStart(key, Long.MAX_VALUE);
+        return getStart(new Cell(key), Long.MAX_VALUE);
     }
 
     /** Like {@link #get}, but the result may lack the bytes beyond a length. */
-    public byte @Nullable [] getStart(byte[] key, long length) {
+    public byte @Nullable [] getStart(Cell key, long length) {
         return read(
                 key,
                 length,
@@ -100,60 +120,130 @@ public final class BucketView {
                 value -> overlay.budget().copyStart(value, length));
     }
 
-    /**
-     * Plans a read of a reserved bucket for the next {@link Overlay#readPlanned}. Returns null if
-     * nothing is stored.
-     */
-    public @Nullable StoredRead plan(byte[] key) {
-        ReadCache cache = cache();
-        return cache == null ? null : cache.plan(key);
+    /** Plans a read of a reserved bucket for the next {@link Overlay#readPlanned}. */
+    public Cell plan(Cell key) {
+        if (stored == null) {
+            return key;
+        }
+        Cell cell = add(key);
+        if (cell.pending == null && keep(cell)) {
+            planned.add(cell);
+        }
+        return cell;
     }
 
     /**
-     * Reads a value through the pending writes and the cache.
+     * Reads a value through the pending writes and the kept reads.
      *
-     * @param keeps whether the cache gets a value that the store has returned completely
+     * @param keeps whether to keep a value that the store has returned completely
      * @param copier returns the start of a value, up to the length
      */
     private byte @Nullable [] read(
-            byte[] key, long length, boolean keeps, Function<MemorySegment, byte[]> copier) {
-        var mapKey = new Bytes(key);
-        Write pending = writes.get(mapKey);
-        if (pending != null) {
+            Cell key, long length, boolean keeps, Function<MemorySegment, byte[]> copier) {
+        Cell cell = key.view == this ? key : cells.get(key);
+        if (cell != null && cell.pending != null) {
             overlay.countAccess();
-            return pending.value();
+            return cell.pending.value();
         }
-        if (deletedRange(key) != null) {
+        if (deletedRange(key.key()) != null) {
             return null;
         }
-        StoredRead recent = recentReads == null || liveAt != null ? null : recentReads.find(mapKey);
-        if (recent != null) {
-            return recent.value();
+        Peek known = cell == null || liveAt != null ? null : cell.stored;
+        if (known != null && (known.value() != null || known.status() == Peek.Status.ABSENT)) {
+            return known.value();
         }
-        byte[] value = readStored(key, copier);
-        ReadCache cache = keeps ? cache() : null;
-        if (cache != null && (value == null || value.length < length)) {
-            cache.add(mapKey, value);
+        byte[] value = readStored(key.key(), copier);
+        // Only the reserved buckets, which have no time, are sure to stay unchanged for a round.
+        if (keeps
+                && liveAt == null
+                && (value == null || value.length < Math.min(length, KEPT_BYTES_MAX / 16))) {
+            trimReads();
+            cell = add(key);
+            keep(cell);
+            complete(cell, new Peek(value == null ? Peek.Status.ABSENT : Peek.Status.FOUND, value));
         }
         return value;
     }
 
-    /** Only the reserved buckets, which have no time, are sure to stay unchanged for a round. */
-    private @Nullable ReadCache cache() {
-        if (stored == null || liveAt != null) {
-            return null;
+    /** Returns this view's cell for a key, which it adds if needed. */
+    private Cell add(Cell key) {
+        if (key.view == this) {
+            return key;
         }
-        if (recentReads == null) {
-            recentReads = new ReadCache(stored, snapshot);
+        Cell added = key.view == null ? key : new Cell(key.key());
+        Cell known = cells.putIfAbsent(added, added);
+        if (known != null) {
+            return known;
         }
-        return recentReads;
+        added.view = this;
+        return added;
     }
 
-    /** Runs an action on the cache of its reads, if it has one. */
-    void ifCaching(Consumer<ReadCache> action) {
-        if (recentReads != null) {
-            action.accept(recentReads);
+    private void removeIfUnused(Cell cell) {
+        if (cell.pending == null && !cell.isKept) {
+            cells.remove(cell);
+            cell.view = null;
         }
+    }
+
+    /** Returns false if the read of a cell is kept already. */
+    private boolean keep(Cell cell) {
+        boolean isNew = !cell.isKept && kept.add(cell);
+        cell.isKept = true;
+        return isNew;
+    }
+
+    private void complete(Cell cell, Peek result) {
+        cell.stored = result;
+        byte[] value = result.value();
+        keptBytes +=
+                Write.OVERHEAD_BYTES
+                        + (long) cell.key().length
+                        + (value == null ? 0 : value.length);
+    }
+
+    void readPlanned() {
+        if (stored == null || planned.isEmpty()) {
+            return;
+        }
+        try {
+            var keys = new ArrayList<byte[]>(planned.size());
+            planned.forEach(cell -> keys.add(cell.key()));
+            List<Peek> peeks =
+                    snapshot == null
+                            ? stored.peekAll(keys, PLANNED_BYTES_MAX)
+                            : snapshot.peekAll(stored, keys, PLANNED_BYTES_MAX);
+            for (int i = 0; i < peeks.size(); i++) {
+                complete(planned.get(i), peeks.get(i));
+            }
+        } finally {
+            planned.clear();
+        }
+    }
+
+    Runnable loaderOf(byte[] key) {
+        Bucket bucket = Objects.requireNonNull(stored);
+        return () -> {
+            var _ = bucket.read(key, _ -> Bytes.EMPTY);
+        };
+    }
+
+    /** Discards the kept reads if they take too much memory. */
+    void trimReads() {
+        if (keptBytes > KEPT_BYTES_MAX) {
+            dropReads();
+        }
+    }
+
+    private void dropReads() {
+        for (Cell cell : kept) {
+            cell.isKept = false;
+            cell.stored = null;
+            removeIfUnused(cell);
+        }
+        kept.clear();
+        planned.clear();
+        keptBytes = 0;
     }
 
     private byte @Nullable [] readStored(byte[] key, Function<MemorySegment, byte[]> copier) {
@@ -174,11 +264,11 @@ public final class BucketView {
 
     /** Returns whether a key exists, without copying its value. */
     public boolean contains(byte[] key) {
-        return read(key, 0, overlay.isNested(), _ -> Bytes.EMPTY) != null;
+        return read(new Cell(key), 0, overlay.isNested(), _ -> Bytes.EMPTY) != null;
     }
 
     /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
-    public long valueLength(byte[] key) {
+    public long valueLength(Cell key) {
         long[] length = {-1};
         byte[] value =
                 read(
@@ -197,7 +287,7 @@ public final class BucketView {
      * as a tree's node. They share one read of the store.
      */
     public byte @Nullable [] getShared(byte[] key) {
-        return read(key, Long.MAX_VALUE, true, overlay.budget()::copy);
+        return read(new Cell(key), Long.MAX_VALUE, true, overlay.budget()::copy);
     }
 
     /** Returns whether the bucket is stored, or will be created by this round. */
@@ -216,17 +306,21 @@ public final class BucketView {
     }
 
     public void put(byte[] key, byte[] value) {
-        write(key, value, Write.NO_DEADLINE);
+        set(new Cell(key), value);
     }
 
     public void delete(byte[] key) {
-        write(key, null, Write.NO_DEADLINE);
+        set(new Cell(key), null);
+    }
+
+    /** Puts a value, or deletes the key if that is null. */
+    public void set(Cell key, byte @Nullable [] value) {
+        write(key, value, Write.NO_DEADLINE);
     }
 
     /** Adds a {@link Write}. A deadline must be in the future. */
-    public void write(byte[] key, byte @Nullable [] value, long deadline) {
-        var mapKey = new Bytes(key);
-        replace(mapKey, new Write(key, value, deadline, overlay.writes()));
+    public void write(Cell key, byte @Nullable [] value, long deadline) {
+        replace(key, new Write(key.key(), value, deadline, overlay.writes()));
         overlay.afterChange();
     }
 
@@ -262,10 +356,10 @@ public final class BucketView {
         deleted.add(
                 range,
                 undo -> overlay.beforeChange(new RestoreRange(this, range, bytes, undo), total));
-        if (!writes.isEmpty()) {
+        if (writeCount > 0) {
             Map<byte[], Write> covered =
                     to == null ? sorted().tailMap(from) : sorted().subMap(from, to);
-            List.copyOf(covered.keySet()).forEach(key -> replace(new Bytes(key), null));
+            List.copyOf(covered.keySet()).forEach(key -> replace(new Cell(key), null));
         }
         overlay.afterChange();
     }
@@ -279,10 +373,10 @@ public final class BucketView {
         sorted = null;
         undoLog.removeIf(
                 undo ->
-                        undo instanceof Restore(BucketView view, Bytes key, Write previous)
+                        undo instanceof Restore(BucketView view, Cell key, Write previous)
                                 && view.equals(this)
                                 && previous == null
-                                && deleted.covering(key.array()) == null
+                                && deleted.covering(key.key()) == null
                                 && take(key, taken));
         long bytes = 0;
         for (Write write : taken) {
@@ -292,8 +386,8 @@ public final class BucketView {
     }
 
     /** A range that has since been spilled may have removed the write. */
-    private boolean take(Bytes key, List<Write> taken) {
-        Write write = writes.remove(key);
+    private boolean take(Cell key, List<Write> taken) {
+        Write write = setPending(key, null);
         return write == null || taken.add(write);
     }
 
@@ -340,7 +434,7 @@ public final class BucketView {
 
     /** Gives an empty view the same pending changes. */
     void copyTo(BucketView target) {
-        target.writes.putAll(writes);
+        writes().forEach(write -> target.setPending(new Cell(write.key()), write));
         deleted.toList().forEach(range -> target.deleted.add(range, _ -> {}));
     }
 
@@ -352,17 +446,18 @@ public final class BucketView {
     void forgetReads() {
         park(null);
         gaps.clear();
-        recentReads = null;
+        dropReads();
     }
 
-    private void replace(Bytes key, @Nullable Write next) {
-        Write previous = writes.get(key);
+    private void replace(Cell key, @Nullable Write next) {
+        Cell cell = add(key);
+        Write previous = cell.pending;
         overlay.beforeChange(
-                new Restore(this, key, previous),
+                new Restore(this, cell, previous),
                 headerBytes()
                         + (next == null ? 0 : next.bytes())
                         - (previous == null ? 0 : previous.bytes()));
-        set(key, next);
+        apply(cell, next);
     }
 
     /** The first change also adds the bucket's name to the effects, in UTF-8. */
@@ -370,31 +465,46 @@ public final class BucketView {
         return hasChanges() ? 0 : 3L * name.length();
     }
 
-    private void set(Bytes key, @Nullable Write write) {
+    private void apply(Cell key, @Nullable Write write) {
         if (!gaps.isEmpty() && (write == null || write.value() != null)) {
-            gaps.exclude(key.array());
+            gaps.exclude(key.key());
         }
-        if (sorted != null && ++unusedChanges > UNUSED_CHANGES_MIN + writes.size() / 2) {
+        if (sorted != null && ++unusedChanges > UNUSED_CHANGES_MIN + writeCount / 2) {
             sorted = null;
         }
-        if (write == null) {
-            writes.remove(key);
-            if (sorted != null) {
-                sorted.remove(key.array());
-            }
-        } else {
-            writes.put(key, write);
-            if (sorted != null) {
-                sorted.put(key.array(), write);
-            }
+        setPending(key, write);
+        if (sorted != null && write == null) {
+            sorted.remove(key.key());
+        } else if (sorted != null) {
+            sorted.put(key.key(), write);
         }
     }
 
-    private record Restore(BucketView view, Bytes key, @Nullable Write previous)
+    /** Returns the previous write. */
+    private @Nullable Write setPending(Cell key, @Nullable Write write) {
+        Cell cell = add(key);
+        Write previous = cell.pending;
+        cell.pending = write;
+        writeCount += (write == null ? 0 : 1) - (previous == null ? 0 : 1);
+        removeIfUnused(cell);
+        return previous;
+    }
+
+    private List<Write> writes() {
+        var writes = new ArrayList<Write>(writeCount);
+        for (Cell cell : cells.keySet()) {
+            if (cell.pending != null) {
+                writes.add(cell.pending);
+            }
+        }
+        return writes;
+    }
+
+    private record Restore(BucketView view, Cell key, @Nullable Write previous)
             implements Overlay.Undo {
         @Override
         public void apply() {
-            view.set(key, previous);
+            view.apply(key, previous);
         }
 
         @Override
@@ -416,7 +526,7 @@ public final class BucketView {
         unusedChanges = 0;
         if (sorted == null) {
             var all = new TreeMap<byte[], Write>(Arrays::compareUnsigned);
-            writes.values().forEach(write -> all.put(write.key(), write));
+            writes().forEach(write -> all.put(write.key(), write));
             sorted = all;
         }
         return sorted;
@@ -475,10 +585,10 @@ public final class BucketView {
     }
 
     boolean hasChanges() {
-        return !writes.isEmpty() || !deleted.isEmpty();
+        return writeCount > 0 || !deleted.isEmpty();
     }
 
     Effects.Changes changes() {
-        return new Effects.Changes(name, deleted.toList(), writes.values());
+        return new Effects.Changes(name, deleted.toList(), writes());
     }
 }

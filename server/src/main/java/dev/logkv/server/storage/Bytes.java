@@ -59,7 +59,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /** With {@link Arrays#hashCode}, most keys that end in a binary counter would collide. */
-    private static int hash(byte[] array) {
+    static int hash(byte[] array) {
         long hash = array.length;
         int i = 0;
         for (; i + Long.BYTES <= array.length; i += Long.BYTES) {

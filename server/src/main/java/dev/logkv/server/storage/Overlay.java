@@ -197,16 +197,12 @@ public final class Overlay {
      * Makes the {@linkplain BucketView#plan planned} reads together, without waiting for the disk.
      */
     public void readPlanned() {
-        for (BucketView view : buckets.values()) {
-            view.ifCaching(ReadCache::readPlanned);
-        }
+        buckets.values().forEach(BucketView::readPlanned);
     }
 
     /** Limits the memory of earlier reads, before more are planned. */
     public void trimReads() {
-        for (BucketView view : buckets.values()) {
-            view.ifCaching(ReadCache::trim);
-        }
+        buckets.values().forEach(BucketView::trimReads);
     }
 
     /** Returns the names of the buckets that exist or that this round creates, in any order. */

@@ -30,6 +30,9 @@ class OverlayTest {
     private final Committer committer = new StoreCommitter(store, Durability.BUFFERED);
     private TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
 
+    /** Cells from earlier steps and rounds, which must stay valid. */
+    private final TreeMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+
     @AfterEach
     void close() {
         store.close();
@@ -147,7 +150,7 @@ class OverlayTest {
         store.bucket("b").put(key, new byte[] {1, 2, 3});
         overlay.begin();
         overlay.begin();
-        assertThat(overlay.bucket("b").getStart(key, 2)).containsExactly(1, 2);
+        assertThat(overlay.bucket("b").getStart(new Cell(key), 2)).containsExactly(1, 2);
         byte[] first = overlay.bucket("b").get(key);
         assertThat(first).containsExactly(1, 2, 3).isSameAs(overlay.bucket("b").get(key));
         overlay.rollBack();
@@ -241,6 +244,7 @@ class OverlayTest {
     private void step(Random random, int depth) {
         BucketView bucket = overlay.bucket("b");
         byte[] key = key(random);
+        Cell cell = random.nextBoolean() ? new Cell(key) : cells.computeIfAbsent(key, Cell::new);
         Range range =
                 Range.of(
                         random.nextInt(8) == 0 ? null : key,
@@ -251,10 +255,15 @@ class OverlayTest {
                 model.keySet().removeIf(range::contains);
             }
             case 1, 2 -> {
-                bucket.delete(key);
+                bucket.set(cell, null);
                 model.remove(key);
             }
-            case 3, 4 -> assertThat(bucket.get(key)).isEqualTo(model.get(key));
+            case 3, 4 ->
+                    assertThat(bucket.getStart(cell, Long.MAX_VALUE)).isEqualTo(model.get(key));
+            case 9 -> {
+                cells.put(key, bucket.plan(cell));
+                overlay.readPlanned();
+            }
             case 5 -> assertScan(range);
             case 6 -> assertScan(range.reversed());
             case 7, 8 -> {
@@ -271,7 +280,7 @@ class OverlayTest {
             case 14, 15 -> savepoint(random, depth + 1);
             default -> {
                 byte[] value = Bytes.ofLong(random.nextLong());
-                bucket.put(key, value);
+                bucket.set(cell, value);
                 model.put(key, value);
             }
         }

@@ -17,6 +17,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.BucketView;
+import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import dev.logkv.server.type.SetOptions;
@@ -145,7 +146,7 @@ public final class BucketCommands {
     private static void write(
             Call call, BucketView bucket, byte @Nullable [] value, long deadline) {
         boolean live = deadline == Write.NO_DEADLINE || deadline > call.now();
-        bucket.write(key(call, 2), live ? value : null, deadline);
+        bucket.write(new Cell(key(call, 2)), live ? value : null, deadline);
     }
 
     private static void deleteRange(Call call) {

@@ -8,6 +8,7 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,15 +62,15 @@ public final class MemberElements {
     }
 
     public byte @Nullable [] get(byte[] name) {
-        return elements.get(key(name));
+        return elements.get(cellOf(name));
     }
 
     public long valueLength(byte[] name) {
-        return elements.valueLength(key(name));
+        return elements.valueLength(cellOf(name));
     }
 
     public void put(byte[] name, byte[] value) {
-        elements.put(key(name), value);
+        elements.set(cellOf(name), value);
     }
 
     /** Returns the name of a new member, and stores the member if the name is shortened. */
@@ -82,7 +83,7 @@ public final class MemberElements {
     }
 
     public void delete(byte[] name) {
-        elements.delete(key(name));
+        elements.set(cellOf(name), null);
         if (Names.isLong(name.length)) {
             elements.delete(fullNameKey(name));
         }
@@ -159,8 +160,9 @@ public final class MemberElements {
         return elements.scan(Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY)));
     }
 
-    private byte[] key(byte[] name) {
-        return key(keyspace.hash(name), name);
+    private Cell cellOf(byte[] name) {
+        Cell resolved = keyspace.resolved(name, elements.id());
+        return resolved != null ? resolved : elements.cell(key(keyspace.hash(name), name));
     }
 
     private static byte[] key(long hash, byte[] name) {

@@ -72,7 +72,7 @@ final class StreamConsumers {
     }
 
     boolean exists(long consumer) {
-        return elements.valueLength(stateKey(consumer)) >= 0;
+        return elements.contains(stateKey(consumer));
     }
 
     State state(long consumer) {

@@ -97,7 +97,7 @@ public final class StreamValue {
     }
 
     boolean contains(StreamId id) {
-        return spans(id) && item.elements().valueLength(id.key(StreamKeys.ENTRY)) >= 0;
+        return spans(id) && item.elements().contains(id.key(StreamKeys.ENTRY));
     }
 
     boolean hasEntryAfter(StreamId id) {

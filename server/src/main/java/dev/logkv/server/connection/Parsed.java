@@ -1,0 +1,84 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.command.Command;
+import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.keyspace.ResolvedKeys;
+import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.RequestParser;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request's arguments, with all that has been resolved from them. It travels from the parser to
+ * the handler, so that routing, lookups and admission do not repeat each other's work.
+ */
+public final class Parsed {
+    private final byte[][] arguments;
+    private final long heapBytes;
+    private @Nullable Command command;
+
+    // The first key whose slot was needed.
+    private byte @Nullable [] slotName;
+    private int slot;
+
+    private @Nullable ResolvedKeys keys;
+
+    /** Identifies the prefetch that has rehearsed it, if one has. */
+    private long prefetch;
+
+    public Parsed(byte[][] arguments) {
+        this.arguments = arguments;
+        heapBytes = RequestParser.heapBytes(arguments);
+    }
+
+    public byte[][] arguments() {
+        return arguments;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns its command, or fails if there is none. */
+    public Command command(CommandTable commands) {
+        if (command == null) {
+            command = commands.find(arguments);
+        }
+        return command;
+    }
+
+    /** Returns its command, or null if admission will refuse its name or its arity. */
+    public @Nullable Command validCommand(CommandTable commands) {
+        try {
+            CommandTable.checkArity(command(commands), arguments);
+            return command;
+        } catch (CommandException _) {
+            return null;
+        }
+    }
+
+    /** Returns the slot of one of its keys. */
+    @SuppressWarnings("ReferenceEquality") // an equal name gets the same slot
+    public int slotOf(byte[] name) {
+        if (slotName == null) {
+            slot = Slots.of(name);
+            slotName = name;
+        }
+        return name == slotName ? slot : Slots.of(name);
+    }
+
+    /** Returns what the latest lookups have resolved for it, or null. */
+    public @Nullable ResolvedKeys keys() {
+        return keys;
+    }
+
+    public void setKeys(ResolvedKeys resolved) {
+        keys = resolved;
+    }
+
+    /** Returns whether a prefetch, which has a positive number, is the first to see it. */
+    public boolean isNewTo(long number) {
+        prefetch = prefetch == 0 ? number : prefetch;
+        return prefetch == number;
+    }
+}
