@@ -34,6 +34,26 @@ public final class Fingerprint {
         return (int) KeyHash.fold(state, FINISH);
     }
 
+    /** Returns the same for a range of an array, which would be slow to read as a segment. */
+    static int of(byte[] bytes, int from, int length) {
+        long state = START + length;
+        for (int at = from, end = from + length; at < end; at += 2 * Long.BYTES) {
+            state = step(state, word(bytes, at, end), word(bytes, at + Long.BYTES, end));
+        }
+        return (int) KeyHash.fold(state, FINISH);
+    }
+
+    private static long word(byte[] bytes, int from, int end) {
+        if (from + Long.BYTES <= end) {
+            return (long) Layouts.U64_IN_ARRAY.get(bytes, from);
+        }
+        long word = 0;
+        for (int at = end - 1; at >= from; at--) {
+            word = word << Byte.SIZE | (bytes[at] & 0xff);
+        }
+        return word;
+    }
+
     private static long step(long state, long first, long second) {
         return KeyHash.fold(first ^ KEY, second ^ state);
     }

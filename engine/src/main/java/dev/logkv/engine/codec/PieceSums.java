@@ -56,7 +56,7 @@ public final class PieceSums {
             byte[] chunk = Bytes.copy(bytes, start, (int) (endOfChunk(start) - start));
             whole.update(chunk, 0, chunk.length);
             for (long at = start; at < start + chunk.length; at = endOf(at)) {
-                found[numberOf(at)] = sumOf(MemorySegment.ofArray(chunk), start, at);
+                found[numberOf(at)] = sumOf(chunk, start, at);
             }
         }
         MappedReads.settle(); // otherwise a read error would look like corruption
@@ -79,7 +79,12 @@ public final class PieceSums {
      * @param end may be past the end of the range
      */
     public boolean matches(long start, long end) {
-        return matches(bytes, 0, startOf(start), Math.min(end, to));
+        for (long at = startOf(start); at < Math.min(end, to); at = endOf(at)) {
+            if (!isSum(at, Fingerprint.of(bytes, at, (int) (endOf(at) - at)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -89,9 +94,12 @@ public final class PieceSums {
     public byte @Nullable [] copy(long start, long end) {
         long copyStart = startOf(start);
         byte[] copy = Bytes.copy(bytes, copyStart, (int) (endOf(end - 1) - copyStart));
-        return matches(MemorySegment.ofArray(copy), copyStart, copyStart, copyStart + copy.length)
-                ? copy
-                : null;
+        for (long at = copyStart; at < copyStart + copy.length; at = endOf(at)) {
+            if (!isSum(at, sumOf(copy, copyStart, at))) {
+                return null;
+            }
+        }
+        return copy;
     }
 
     /** Returns the start of the piece that contains an offset. */
@@ -99,15 +107,12 @@ public final class PieceSums {
         return Math.max(from, offset >> pieceBits << pieceBits);
     }
 
-    /** Compares pieces in the mapping, or in a copy of it from an offset on. */
-    private boolean matches(MemorySegment source, long sourceStart, long start, long end) {
-        for (long at = start; at < end; at = endOf(at)) {
-            if (sums[first + numberOf(at)] != sumOf(source, sourceStart, at)) {
-                MappedReads.settle(); // otherwise a read error would look like corruption
-                return false;
-            }
+    private boolean isSum(long piece, int actual) {
+        boolean isEqual = sums[first + numberOf(piece)] == actual;
+        if (!isEqual) {
+            MappedReads.settle(); // otherwise a read error would look like corruption
         }
-        return true;
+        return isEqual;
     }
 
     private long endOf(long offset) {
@@ -122,8 +127,8 @@ public final class PieceSums {
         return (int) ((offset >> pieceBits) - (from >> pieceBits));
     }
 
-    private int sumOf(MemorySegment source, long sourceStart, long piece) {
-        return Fingerprint.of(source, piece - sourceStart, (int) (endOf(piece) - piece));
+    private int sumOf(byte[] copy, long copyStart, long piece) {
+        return Fingerprint.of(copy, (int) (piece - copyStart), (int) (endOf(piece) - piece));
     }
 
     private static int count(long from, long to, int pieceBits) {
