@@ -72,7 +72,7 @@ final class EntrySorter {
     /** The length of the shortest key of the group whose windows were loaded last. */
     private int shortestBytes;
 
-    /** Whether the keys of that group are in more than one bucket. */
+    /** Whether it has stopped at a key of a second bucket, so that the buckets come first. */
     private boolean bucketsDiffer;
 
     private EntrySorter(EntryTable entries, int[] numbers, int count) {
@@ -148,13 +148,13 @@ final class EntrySorter {
         shortestBytes = Integer.MAX_VALUE;
         int bucket = -1;
         bucketsDiffer = false;
-        for (int i = from; i < to; i++) {
+        for (int i = from; i < to && !bucketsDiffer; i++) {
             if ((i - from) % EntryTable.BATCH == 0) {
                 entries.touch(numbers, i, Math.min(i + EntryTable.BATCH, to));
             }
             Operation operation = at(left, i);
             shortestBytes = Math.min(shortestBytes, operation.keyBytes());
-            bucketsDiffer |= bucket >= 0 && operation.bucket() != bucket;
+            bucketsDiffer = depth != BUCKET_DEPTH && bucket >= 0 && operation.bucket() != bucket;
             bucket = operation.bucket();
             windows[i] =
                     depth == BUCKET_DEPTH

@@ -81,6 +81,9 @@ public record KeyPositions(
 
     /** Returns the keys of a request with a valid arity, or fails if they cannot be found. */
     public List<byte[]> keysOf(byte[][] request) {
+        if (first > 0 && first == last && !areMovable()) {
+            return List.of(request[first]);
+        }
         var keys = new ArrayList<byte[]>();
         for (int i = first; i > 0 && i <= lastOf(request); i += step) {
             keys.add(request[i]);

@@ -165,8 +165,10 @@ public final class RequestParser {
                 return false;
             }
             bulkLength = bulkLength(authenticated);
-            bulkRead = 0;
-            content = new byte[Math.min(bulkLength, chunk.length - position)];
+            int arrived = Math.min(bulkLength, chunk.length - position);
+            content = Arrays.copyOfRange(chunk, position, position + arrived);
+            position += arrived;
+            bulkRead = arrived;
         }
         while (bulkRead < bulkLength && hasInput()) {
             int count = Math.min(bulkLength - bulkRead, chunk.length - position);

@@ -175,12 +175,14 @@ final class RankNode {
     }
 
     private long nextVarint() {
+        int at = position;
         long value = 0;
         int shift = 0;
-        for (; bytes[position] < 0; shift += 7) {
-            value |= (bytes[position++] & 0x7fL) << shift;
+        for (; bytes[at] < 0; shift += 7) {
+            value |= (bytes[at++] & 0x7fL) << shift;
         }
-        return value | (long) bytes[position++] << shift;
+        position = at + 1;
+        return value | (long) bytes[at] << shift;
     }
 
     /** Returns a copy, positioned at a gap in place of the link's bytes from an offset on. */
