@@ -28,7 +28,9 @@ public final class Fingerprint {
         int rest = length - at;
         if (rest > 0) {
             long second =
-                    Segments.word(bytes, from + at + Long.BYTES, Math.max(0, rest - Long.BYTES));
+                    rest > Long.BYTES
+                            ? Segments.word(bytes, from + at + Long.BYTES, rest - Long.BYTES)
+                            : 0;
             state = step(state, Segments.word(bytes, from + at, rest), second);
         }
         return (int) KeyHash.fold(state, FINISH);

@@ -248,27 +248,6 @@ public final class Operation {
         return Keys.equal(bytes, at, key);
     }
 
-    /** Returns the end offset of the operation at an offset, without needing an instance. */
-    public static long endOf(MemorySegment bytes, long offset) {
-        long header = commonHeader(bytes, offset);
-        if (header != 0) {
-            return offset + headerBytesOf(header) + keyBytesOf(header) + valueBytesOf(header);
-        }
-        long at = offset + 1;
-        at += Varint.bytes(Varint.read(bytes, at));
-        int keyBytes = Varint.read(bytes, at);
-        at += Varint.bytes(keyBytes);
-        byte kind = Segments.u8(bytes, offset);
-        if (OperationKind.hasValue(kind)) {
-            int valueBytes = Varint.read(bytes, at);
-            at += Varint.bytes(valueBytes) + (long) storedBytes(kind, valueBytes);
-            if (OperationKind.expires(kind)) {
-                at += Long.BYTES;
-            }
-        }
-        return at + keyBytes;
-    }
-
     /**
      * Writes the header and the key of an operation.
      *

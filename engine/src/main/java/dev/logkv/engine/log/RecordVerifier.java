@@ -32,6 +32,9 @@ public final class RecordVerifier implements LogVerifier {
     /** The number of operations whose fingerprints are allocated together. */
     private static final int PAGE_OPERATIONS = 256;
 
+    /** One read takes no more fingerprints, which bounds its memory. */
+    private static final int WINDOW_OPERATIONS = 1 << 19;
+
     private static final long[] @Nullable [] NO_PAGES = {};
 
     private final MemorySegment bytes;
@@ -123,8 +126,15 @@ public final class RecordVerifier implements LogVerifier {
     @Override
     public void verify(int number, IntToLongFunction offsets, boolean withValue) {
         long offset = offsets.applyAsLong(number);
-        if (!hasFingerprint(number, offset, withValue)
-                && !isRecordIntact(number, offsets, withValue)) {
+        boolean isIntact;
+        try {
+            isIntact =
+                    hasFingerprint(number, offset, withValue)
+                            || isRecordIntact(number, offsets, withValue);
+        } catch (IndexOutOfBoundsException corruptHeader) {
+            isIntact = false;
+        }
+        if (!isIntact) {
             MappedReads.settle(); // otherwise a read error would look like corruption
             throw new LogKVException.Corruption(
                     SegmentFiles.name(header.number()),
@@ -141,14 +151,10 @@ public final class RecordVerifier implements LogVerifier {
         if (expected == 0) {
             return false;
         }
-        try {
-            // A corrupt header gives wrong lengths, but is itself among the verified bytes.
-            Operation operation = new Operation().at(bytes, offset);
-            return ofKey(offset, operation) == (int) (expected >>> Integer.SIZE)
-                    && (!withValue || ofValue(operation) == (int) expected);
-        } catch (IndexOutOfBoundsException corruptHeader) {
-            return false;
-        }
+        // A corrupt header gives wrong lengths, but is itself among the verified bytes.
+        Operation operation = new Operation().at(bytes, offset);
+        return ofKey(offset, operation) == (int) (expected >>> Integer.SIZE)
+                && (!withValue || ofValue(operation) == (int) expected);
     }
 
     private int ofKey(long offset, Operation operation) {
@@ -171,7 +177,9 @@ public final class RecordVerifier implements LogVerifier {
                 continue;
             }
             long end = record + bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
-            if (end > offset && end <= bytes.byteSize() && matches(record, end, first, withValue)) {
+            if (end > offset
+                    && end <= bytes.byteSize()
+                    && matches(record, end, first, number, withValue)) {
                 return true;
             }
         }
@@ -179,24 +187,31 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     /**
-     * The fingerprints come first, so the checksum also covers the time in which they are taken.
+     * Verifies a record, and takes the fingerprints around one of its operations. They come first,
+     * so the checksum also finds corruption that has appeared meanwhile.
      */
-    private boolean matches(long record, long end, int firstNumber, boolean withValue) {
-        long operations = record + RecordFormat.HEADER_BYTES;
-        int count = end - record < LONG_BYTES ? 0 : Operation.countChecked(bytes, operations, end);
+    private boolean matches(long record, long end, int first, int wanted, boolean withValue) {
+        long at = record + RecordFormat.HEADER_BYTES;
+        int count = end - record < LONG_BYTES ? 0 : Operation.countChecked(bytes, at, end);
         boolean needsAll = withValue && count == 1;
-        long[] fingerprints = new long[needsAll ? 0 : Math.max(count, 0)];
+        int skipped = (wanted - first) / WINDOW_OPERATIONS * WINDOW_OPERATIONS;
+        long[] taken =
+                new long[needsAll ? 0 : Math.clamp(count - (long) skipped, 0, WINDOW_OPERATIONS)];
         Operation operation = new Operation();
-        for (int i = 0; i < fingerprints.length; i++, operations = operation.end()) {
-            long ofKey = ofKey(operations, operation.at(bytes, operations));
-            fingerprints[i] = ofKey << Integer.SIZE | Integer.toUnsignedLong(ofValue(operation));
+        for (int i = -skipped; i < taken.length && taken.length > 0; i++, at = operation.end()) {
+            operation.at(bytes, at);
+            if (i >= 0) {
+                long ofKey = ofKey(at, operation);
+                taken[i] = ofKey << Integer.SIZE | Integer.toUnsignedLong(ofValue(operation));
+            }
         }
         long from = record + RecordFormat.LENGTH;
         int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
         int crc = StoredChecksum.of(bytes, from, end - from);
         boolean matches = RecordEncoder.checksum(crc, seed, record) == stored;
-        for (int i = 0; matches && i < fingerprints.length; i++) {
-            pageOf(firstNumber + i)[(firstNumber + i) % PAGE_OPERATIONS] = fingerprints[i];
+        for (int i = 0; matches && i < taken.length; i++) {
+            int number = first + skipped + i;
+            pageOf(number)[number % PAGE_OPERATIONS] = taken[i];
         }
         return matches;
     }

@@ -5,9 +5,9 @@ import java.util.function.BiFunction;
 
 /**
  * The members of its only key that a request names, which can thus be read before it runs. A wrong
- * guess costs only a needless read.
+ * position costs only a needless read.
  *
  * @param positions the arguments that are members
- * @param elementKey returns the key of a member's element
+ * @param elementKey returns the key of a member's element, which the handler then reads and writes
  */
 public record Members(KeyPositions positions, BiFunction<Keyspace, byte[], byte[]> elementKey) {}

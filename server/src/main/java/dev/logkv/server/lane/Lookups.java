@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * request takes its results to its handler, as {@link ResolvedKeys}. A request whose data is on
  * disk parks without running.
  *
- * <p>The results are stored data only, so a wrong guess costs time but changes no reply.
+ * <p>A handler uses a result only in the database or collection for which it was planned, and below
+ * the pending writes. A wrong guess thus costs time but changes no reply.
  */
 final class Lookups {
     /** Stands for the miss of a request that has not run. Its loads are with its keys. */

@@ -118,7 +118,10 @@ final class Parking {
                 commands,
                 (_, next, command, arguments, database) -> {
                     reads.addAll(takeLoads(next));
-                    if (!isForeseen && arguments != request.arguments() && next.isNewTo(prefetch)) {
+                    boolean isOwn = next == request.parsed();
+                    if (!isForeseen
+                            && arguments != request.arguments()
+                            && (isOwn ? retry.parks() <= 1 : next.isNewTo(prefetch))) {
                         rehearse(Step.ahead(command, arguments, client, database), reads);
                     }
                     return reads.size() < readsMax;

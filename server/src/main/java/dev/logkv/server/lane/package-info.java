@@ -75,7 +75,8 @@
  *
  * <p><b>Lookups.</b> Before a client's turn, {@code Lookups} reads the keys and members that the
  * next requests of several clients name, all together, so that their cache misses overlap. The
- * overlay keeps the results below its pending writes, and only until the round ends.
+ * overlay keeps the results below its pending writes, and only until the round ends. Each request
+ * takes its keys' cells to its handler.
  *
  * <p><b>Disk reads: park, load, retry.</b> The method is H-Store's anti-caching (DeBrabant et al.,
  * VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the disk
@@ -88,7 +89,7 @@
  *   <li>{@code Loaders} read all that the lookups have missed for that client, in parallel. Where
  *       reads depend on reads, they <i>rehearse</i> the command: they run its handler on a private
  *       keyspace and discard all output ({@code Rehearsals}). After an unforeseen miss, they also
- *       rehearse the rest of the client's transaction and pipeline ({@code Prefetch}).
+ *       rehearse the rest of the client's transaction and {@code Pipeline}.
  *   <li>The request is admitted again, like one that has waited for a pause. It is checked against
  *       the current user, leader and watches, and runs from the start.
  * </ol>

@@ -132,6 +132,33 @@ final class VerifiedReadsTest {
         return ByteBuffer.allocate(16).put(COUNTER).putInt(number).putInt(version << 1).array();
     }
 
+    /** The larger batch has more operations than one read takes fingerprints of. */
+    @ParameterizedTest
+    @ValueSource(ints = {300, 530_000})
+    void get_bitFlippedInALongBatch_failsOnlyForItsOperation(int count) throws IOException {
+        Options.Builder options = Options.builder().verifyReads(true).segmentBytes(16 << 20);
+        try (FlippableStore store = new FlippableStore(options)) {
+            LogKV db = store.db();
+            db.write(
+                    batch -> {
+                        for (int i = 0; i < count; i++) {
+                            batch.put(
+                                    ByteBuffer.allocate(4).putInt(i).array(),
+                                    i == count - 2 ? COUNTER : new byte[0]);
+                        }
+                    });
+            byte[] flipped = ByteBuffer.allocate(4).putInt(count - 2).array();
+            assertThat(db.get(new byte[4])).isEmpty();
+            assertThat(db.get(flipped)).isEqualTo(COUNTER);
+
+            store.flipIn(COUNTER);
+
+            assertThat(db.get(new byte[4])).isEmpty();
+            assertThat(db.get(ByteBuffer.allocate(4).putInt(count - 1).array())).isEmpty();
+            assertThatThrownBy(() -> db.get(flipped)).isInstanceOf(LogKVException.Corruption.class);
+        }
+    }
+
     /** The order is kept, so it must never be built from a corrupt key. */
     @Test
     void scan_keyFlippedBeforeTheMemtableIsSorted_throws() throws IOException {
