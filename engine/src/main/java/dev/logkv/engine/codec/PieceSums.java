@@ -6,9 +6,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Fingerprint}s of the small pieces of a mapped range that has one stored checksum. Once
- * the range has matched that checksum, a reader can verify a few of its bytes without reading the
- * rest. Pieces are aligned in the mapping, so the first and the last may be short.
+ * In-memory checksums of the small pieces of a mapped range that has one stored checksum. Once the
+ * range has matched that checksum, a reader can verify a few of its bytes without reading the rest.
+ * Pieces are aligned in the mapping, so the first and the last may be short.
  *
  * <p>Thread-safe: racing threads record the same sums, and a sum that is not yet visible only looks
  * like a mismatch.
@@ -20,8 +20,15 @@ public final class PieceSums {
 
     public static final int PIECE_BYTES = 1 << PIECE_BITS;
 
-    /** The alignment of the chunks that {@link #record} copies. */
+    /** The size of a scratch array, and the alignment of the chunks that are copied to it. */
     private static final int CHUNK_BYTES = 2 << 10;
+
+    /**
+     * Arrays for {@link #matches}, striped by thread; a new one would be outside the CPU cache.
+     * They are not locked. If two threads use one at once, a sum mismatches, and that thread makes
+     * its own copy.
+     */
+    private static final byte[][] SCRATCH = new byte[64][CHUNK_BYTES];
 
     private final MemorySegment bytes;
     private final long from;
@@ -79,8 +86,13 @@ public final class PieceSums {
      * @param end may be past the end of the range
      */
     public boolean matches(long start, long end) {
-        for (long at = startOf(start); at < Math.min(end, to); at = endOf(at)) {
-            if (!isSum(at, Fingerprint.of(bytes, at, (int) (endOf(at) - at)))) {
+        if (1 << pieceBits > CHUNK_BYTES) {
+            return start >= Math.min(end, to) || copy(start, end) != null;
+        }
+        byte[] scratch = SCRATCH[(int) Thread.currentThread().threadId() & (SCRATCH.length - 1)];
+        for (long at = start; at < Math.min(end, to); at = endOfChunk(at)) {
+            long stop = Math.min(end, endOfChunk(at));
+            if (!copyAndCompare(startOf(at), endOf(stop - 1), scratch) && copy(at, stop) == null) {
                 return false;
             }
         }
@@ -92,14 +104,8 @@ public final class PieceSums {
      * begin at {@code startOf(start)}, or null if one does not match.
      */
     public byte @Nullable [] copy(long start, long end) {
-        long copyStart = startOf(start);
-        byte[] copy = Bytes.copy(bytes, copyStart, (int) (endOf(end - 1) - copyStart));
-        for (long at = copyStart; at < copyStart + copy.length; at = endOf(at)) {
-            if (!isSum(at, sumOf(copy, copyStart, at))) {
-                return null;
-            }
-        }
-        return copy;
+        byte[] copy = new byte[(int) (endOf(end - 1) - startOf(start))];
+        return copyAndCompare(startOf(start), endOf(end - 1), copy) ? copy : null;
     }
 
     /** Returns the start of the piece that contains an offset. */
@@ -107,12 +113,18 @@ public final class PieceSums {
         return Math.max(from, offset >> pieceBits << pieceBits);
     }
 
-    private boolean isSum(long piece, int actual) {
-        boolean isEqual = sums[first + numberOf(piece)] == actual;
-        if (!isEqual) {
-            MappedReads.settle(); // otherwise a read error would look like corruption
+    private boolean copyAndCompare(long start, long end, byte[] copy) {
+        int index = first + numberOf(start);
+        int expected = sums[index]; // before the copy, so that their cache misses overlap
+        MemorySegment.copy(bytes, Layouts.U8, start, copy, 0, (int) (end - start));
+        for (long at = start; sumOf(copy, start, at) == expected; expected = sums[++index]) {
+            at = endOf(at);
+            if (at == end) {
+                return true;
+            }
         }
-        return isEqual;
+        MappedReads.settle(); // otherwise a read error would look like corruption
+        return false;
     }
 
     private long endOf(long offset) {
@@ -128,7 +140,9 @@ public final class PieceSums {
     }
 
     private int sumOf(byte[] copy, long copyStart, long piece) {
-        return Fingerprint.of(copy, (int) (piece - copyStart), (int) (endOf(piece) - piece));
+        CRC32C crc = new CRC32C();
+        crc.update(copy, (int) (piece - copyStart), (int) (endOf(piece) - piece));
+        return (int) crc.getValue();
     }
 
     private static int count(long from, long to, int pieceBits) {

@@ -10,7 +10,6 @@ import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.cache.SideArray;
 import dev.logkv.engine.cache.WarmPages;
 import dev.logkv.engine.codec.Fingerprint;
-import dev.logkv.engine.codec.PieceSums;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.codec.Touches;
 import java.lang.foreign.MemorySegment;
@@ -23,9 +22,6 @@ import java.util.stream.LongStream;
  * race only verifies a page twice.
  */
 final class Locator {
-
-    /** A piece is one line, because a lookup reads no more. */
-    private static final int PIECE_BITS = 6;
 
     private final CachedFile cache;
     private final MemorySegment file;
@@ -42,7 +38,7 @@ final class Locator {
 
     private final PartStates states;
 
-    /** If reads always verify, the sum of each line whose page has matched its checksum. */
+    /** If reads always verify, the fingerprint of each line whose page has matched its checksum. */
     private final SideArray<int[]> sums;
 
     /**
@@ -146,18 +142,10 @@ final class Locator {
         }
         long at = lineOffset(line);
         int[] known = verifiesAlways ? sums.get() : null;
-        if (known == null
-                ? verifiesAlways
-                : known[(int) line] != Fingerprint.of(file, at, LocatorLayout.LINE_BYTES)) {
+        if (known == null ? verifiesAlways : known[(int) line] != fingerprint(at)) {
             verify(page);
         }
         return at;
-    }
-
-    private PieceSums pieces(int page, int[] known) {
-        long from = pageOffset(page);
-        int first = page * LocatorLayout.PAGE_LINES;
-        return new PieceSums(file, from, from + pageBytes(page), PIECE_BITS, known, first);
     }
 
     private long pageOffset(int page) {
@@ -195,16 +183,28 @@ final class Locator {
         }
     }
 
+    /**
+     * The fingerprints come first, so the checksum also finds corruption that appears meanwhile.
+     */
     private void verify(int page) {
         int expected = index.pageChecksum(page);
+        long from = pageOffset(page);
         int[] known = sums.known();
-        if (known == null || !pieces(page, known).record(actual -> actual == expected)) {
-            long from = pageOffset(page);
-            int actual = ScratchArrays.checksum(file, from, pageBytes(page));
-            if (actual != expected) {
-                throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
-            }
+        int[] taken = new int[known == null ? 0 : (int) pageBytes(page) / LocatorLayout.LINE_BYTES];
+        for (int i = 0; i < taken.length; i++) {
+            taken[i] = fingerprint(from + (long) i * LocatorLayout.LINE_BYTES);
+        }
+        int actual = ScratchArrays.checksum(file, from, pageBytes(page));
+        if (actual != expected) {
+            throw StoredChecksum.mismatch(name, from, "locator page " + page, expected, actual);
+        }
+        if (known != null) {
+            System.arraycopy(taken, 0, known, page * LocatorLayout.PAGE_LINES, taken.length);
         }
         states.set(page, VERIFIED, true);
+    }
+
+    private int fingerprint(long lineOffset) {
+        return Fingerprint.of(file, lineOffset, LocatorLayout.LINE_BYTES);
     }
 }
