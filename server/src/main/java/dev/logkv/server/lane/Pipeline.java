@@ -80,7 +80,7 @@ final class Pipeline {
             return (earlier == null || showAll(request, earlier)) && showAll(request, later);
         } else if (later != null && !command.has(Flag.NOT_QUEUED)) {
             later.add(new Transaction.Queued(command, request.arguments()));
-        } else if (later != null && !command.has(Flag.WATCHES)) { // DISCARD
+        } else if (later != null && !command.has(Flag.WATCHES)) { // DISCARD or RESET
             transaction = null;
             queued = null;
         } else if (!show(request, command, request.arguments())) {
