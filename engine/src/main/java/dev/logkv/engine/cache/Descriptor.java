@@ -88,8 +88,13 @@ final class Descriptor {
         static final Semaphore FREE = new Semaphore(size());
 
         private static int size() {
-            if (!(ManagementFactory.getOperatingSystemMXBean()
-                    instanceof UnixOperatingSystemMXBean unix)) {
+            Object system;
+            try {
+                system = ManagementFactory.getOperatingSystemMXBean();
+            } catch (NoClassDefFoundError e) {
+                return 0; // a heap shortage has broken the initialization of the management beans
+            }
+            if (!(system instanceof UnixOperatingSystemMXBean unix)) {
                 return 0; // on Windows, an open file could not be renamed
             }
             long spare = unix.getMaxFileDescriptorCount() - LEFT_TO_OTHERS;
