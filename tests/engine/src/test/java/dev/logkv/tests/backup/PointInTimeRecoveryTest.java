@@ -41,10 +41,15 @@ class PointInTimeRecoveryTest {
     /** The last sequence number at each time. */
     private final TreeMap<Long, Long> sequences = new TreeMap<>();
 
+    /** The same, with the write that is under way: a throttled write advances the clock. */
+    private final TreeMap<Long, Long> begun = new TreeMap<>();
+
     private void write(BackupFixture home, int count) {
         for (int i = 0; i < count; i++) {
             home.clock.advance(random.nextInt(3) * 500L);
+            long start = home.clock.millis();
             home.driver.perform(action());
+            begun.put(start, home.driver.db().stats().sequence());
             sequences.put(home.clock.millis(), home.driver.db().stats().sequence());
         }
     }
@@ -57,6 +62,7 @@ class PointInTimeRecoveryTest {
     void restore_anyMomentOfAHistory_isWhatTheStoreHadThen() throws IOException {
         BackupFixture home = new BackupFixture(SimulatedFileSystem.inMemory());
         sequences.put(home.clock.millis(), 0L);
+        begun.putAll(sequences);
         home.backups().keepLog(SimulatedStore.PATH, 1 << 30);
         home.create();
         for (int i = 0; i < 6; i++) {
@@ -92,7 +98,9 @@ class PointInTimeRecoveryTest {
                 long millis = random.nextLong(span.first().toEpochMilli(), home.clock.millis() + 1);
                 assertThat(home.check(new RestorePoint.AtTime(millis)).sequence())
                         .as("%s, time %d", Seeds.options(SEED), millis)
-                        .isEqualTo(sequences.floorEntry(millis).getValue());
+                        .isIn(
+                                sequences.floorEntry(millis).getValue(),
+                                begun.floorEntry(millis).getValue());
             }
         }
         System.out.printf(Locale.ROOT, "moments restored: %d\n", moments);
