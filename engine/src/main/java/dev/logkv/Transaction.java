@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Stored values are visible if they had not expired when the transaction began. For a
  * transaction that writes, it is a {@linkplain LogKVException.Conflict#isExpiry conflict} if a
- * value that it read expires before the commit. Once it has written, even its next read throws.
+ * value that it read expires before the commit. Once it has written, even its next read throws. So
+ * does a query of an index that was rebuilt after the transaction began.
  *
  * <p>{@link LogKV#transact} begins and commits a transaction, and retries it after a conflict. With
  * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk

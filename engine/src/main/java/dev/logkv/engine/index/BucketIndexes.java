@@ -315,6 +315,20 @@ final class BucketIndexes {
                 : null;
     }
 
+    /**
+     * Fails a transaction with writes that reads an index from before a rebuild. Its writes may
+     * have gone to the new index, so its queries would miss them, and its commit would conflict.
+     */
+    void checkNotRebuilt(Live read, Transaction transaction) {
+        Live written = layout.find(read.name());
+        if (transaction.count() > 0 && written != null && written.row().id() != read.row().id()) {
+            throw host.conflict(
+                    transaction,
+                    read.declared()
+                            + " was rebuilt after this transaction began: run the transaction again");
+        }
+    }
+
     String notBuilt(Declared declared) {
         return isDropped
                 ? "bucket '" + records.name() + "' was dropped"

@@ -4,6 +4,7 @@ import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -57,6 +58,9 @@ public interface Host {
 
     /** Makes a transaction depend on a key as if it had read it, without the cost of a read. */
     void watch(Transaction transaction, Bucket bucket, byte[] key);
+
+    /** Returns the exception that ends a transaction early if it can no longer commit. */
+    LogKVException.Conflict conflict(Transaction transaction, String message);
 
     /** Runs an operation in which the expiry of a value that is read causes no conflict. */
     <R extends @Nullable Object> R ignoringExpiry(Transaction transaction, Supplier<R> operation);

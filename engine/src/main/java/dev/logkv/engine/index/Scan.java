@@ -98,9 +98,11 @@ final class Scan<K, V> implements AutoCloseable {
                 cursor = records.scan(conditions.isEmpty() ? range : range.limit(Long.MAX_VALUE));
             } else {
                 boolean isSame = before != null && before == bucket.ifTrusted(index);
-                prefix =
-                        (isSame ? requireNonNull(before) : bucket.trust.forQuery(index, at))
-                                .prefix();
+                Live live = isSame ? requireNonNull(before) : bucket.trust.forQuery(index, at);
+                if (transaction != null) {
+                    bucket.checkNotRebuilt(live, transaction);
+                }
+                prefix = live.prefix();
                 cursor = at.reader(bucket.storedEntries()).scan(within(prefix, range));
             }
         } catch (RuntimeException | Error e) {

@@ -302,9 +302,14 @@ final class StoreTransaction implements Transaction {
         if (reads.expiryMillis() != Operation.NEVER
                 && batch.count() > 0
                 && reads.expiryMillis() <= clock.millis()) {
-            conflict = Commit.expired();
-            throw conflict;
+            throw abort(Commit.expired());
         }
+    }
+
+    /** Records a conflict before the commit, so that {@code transact} retries, and returns it. */
+    LogKVException.Conflict abort(LogKVException.Conflict cause) {
+        conflict = cause;
+        return cause;
     }
 
     /**

@@ -154,6 +154,12 @@ final class StoreTypes implements Host {
     }
 
     @Override
+    public LogKVException.Conflict conflict(Transaction transaction, String message) {
+        var conflict = new LogKVException.Conflict(message);
+        return transaction instanceof StoreTransaction own ? own.abort(conflict) : conflict;
+    }
+
+    @Override
     public void watch(Transaction transaction, Bucket bucket, byte[] key) {
         if (transaction instanceof StoreTransaction own) {
             own.watch(bucket, key);

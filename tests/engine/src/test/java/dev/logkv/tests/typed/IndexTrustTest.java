@@ -561,6 +561,30 @@ class IndexTrustTest {
         }
     }
 
+    @Test
+    void query_afterARebuildAndAnOwnWrite_conflictsInsteadOfMissingTheWrite() {
+        var attempts = new AtomicInteger();
+        List<Integer> found =
+                db.transact(
+                        transaction -> {
+                            if (attempts.incrementAndGet() == 1) {
+                                CompletableFuture.runAsync(
+                                                () -> users.rebuildIndexes(ProgressListener.NONE))
+                                        .join();
+                            }
+                            TypedBucket<Integer, User> own = users.in(transaction);
+                            assertThat(own.query(BY_EMAIL).count()).isEqualTo(3);
+                            own.put(7, user("new"));
+                            List<Integer> keys =
+                                    own.query(BY_EMAIL).stream().map(TypedEntry::key).toList();
+                            assertThat(keys).containsExactly(7, 0, 1, 2);
+                            return keys;
+                        });
+
+        assertThat(attempts).hasValue(2);
+        assertThat(found).contains(7);
+    }
+
     private static void write(TypedBucket<Integer, User> bucket, int seed, AtomicBoolean isDone) {
         var random = new SplittableRandom(seed);
         while (!isDone.get()) {
