@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import shlex
 import signal
 from pathlib import Path
 
@@ -15,10 +16,7 @@ class Container:
         self.prefix = ["bwrap", "--ro-bind", "root", "/", "--proc", "/proc", "--dev", "/dev",
                        "--unshare-pid", "--as-pid-1", "--chdir", "/data", "--clearenv"]
         for inside, outside in mounts.items():
-            if Path(outside).is_dir():
-                os.makedirs(f"root{inside}", exist_ok=True)
-            else:
-                Path(f"root{inside}").touch()
+            make_mount_point(inside, outside)
             self.prefix += ["--bind", outside, inside]
         for name, value in variables.items():
             self.prefix += ["--setenv", name, value]
@@ -27,6 +25,36 @@ class Container:
 
     def __call__(self, *command):
         return [*self.prefix, *command]
+
+
+class DockerLike:
+    """Unlike bubblewrap, it honors the set-user-ID bit, as Docker does unless a service drops its capabilities."""
+
+    def __init__(self, user, variables, mounts, is_read_only, has_capabilities):
+        uid, gid = user.split(":")
+        script = ["mount --bind root root", "mount -t proc proc root/proc", "mount --rbind /dev root/dev"]
+        for inside, outside in mounts.items():
+            make_mount_point(inside, outside)
+            script.append(shlex.join(["mount", "--bind", outside, f"root{inside}"]))
+        if is_read_only:
+            script.append("mount -o remount,bind,ro root")
+        capabilities = ",+chown,+dac_override,+fowner,+setuid,+setgid,+audit_write" if has_capabilities else ""
+        self.prefix = ["unshare", "--mount", "--pid", "--fork", "sh", "-ec", "\n".join([*script, 'exec "$@"']), "sh",
+                       "chroot", "root", "/usr/bin/setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups",
+                       f"--bounding-set=-all{capabilities}", "--inh-caps=-all",
+                       "/usr/bin/env", "-i", "--chdir=/data", *(f"{name}={value}" for name, value in variables.items())]
+
+    def __call__(self, *command):
+        return [*self.prefix, *command]
+
+
+def make_mount_point(inside, outside):
+    point = Path(f"root{inside}")
+    if Path(outside).is_dir():
+        point.mkdir(parents=True, exist_ok=True)
+    else:
+        point.parent.mkdir(parents=True, exist_ok=True)
+        point.touch()
 
 
 def image_settings():

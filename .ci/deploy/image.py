@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Builds the image without a daemon, and runs it with its own settings and those of the compose file."""
+"""Builds the image without a daemon, and runs it with its own settings and those of Compose files."""
 import json
 import os
 import signal
 from pathlib import Path
 
 import artifacts
+import redis_services
 from container import Container, image_settings, image_variables, serve, shared_directory, stop
 from services import make_certificate, redis
 from suite import CHECKOUT, expect, main, refused, run
@@ -17,6 +18,7 @@ def prepare():
     artifacts.image()
     run("cp", "-a", "root/data", "data")  # as Docker fills a new volume
     make_certificate()
+    redis_services.prepare()
 
 
 def commands(user=None, data="data", **variables):
@@ -29,7 +31,7 @@ def commands(user=None, data="data", **variables):
 
 def no_start_without_a_password():
     command, health = commands()
-    refused("password", *command)
+    refused("LOGKV_ALLOW_NO_PASSWORD", *command)
     refused("connect", *health)
 
 
@@ -75,5 +77,12 @@ def any_user_id_and_ipv6():
     assert stop(server) == 0
 
 
+def logkv_commands_keep_their_defaults():
+    entrypoint = commands(LOGKV_PASSWORD=PASSWORD)[0][:-1]
+    expect("logkv", run(*entrypoint, "--version"))
+    expect("# scripts: no", run(*entrypoint, "serve", "--check"))
+
+
 main(prepare, no_start_without_a_password, servers_use_the_cache, compose_service_as_a_normal_user,
-     restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6)
+     restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6, logkv_commands_keep_their_defaults,
+     *redis_services.STEPS)

@@ -3,13 +3,21 @@
 ARG BASE=debian:12-slim
 FROM $BASE
 
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends curl \
+# Services name the user of Redis's and Valkey's images, and call their client in health checks.
+RUN groupadd --gid 999 redis \
+    && useradd --uid 999 --gid redis --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin redis \
+    && useradd --uid 999 --non-unique --gid redis --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin valkey \
+    && apt-get update \
+    && apt-get install -y --no-install-recommends curl opendoas redis-tools \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 logkv \
     && useradd --uid 10001 --gid logkv --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin logkv \
     && install -d -o logkv -g logkv -m 1777 /data \
-    && ln -s /opt/logkv/bin/logkv /usr/local/bin/logkv
+    && echo 'permit nopass nolog logkv as root cmd /usr/local/sbin/logkv-take-volume args' >/etc/doas.conf \
+    && ln -s /opt/logkv/bin/logkv /usr/local/bin/logkv \
+    && ln -s redis-server /usr/local/bin/valkey-server \
+    && ln -s /usr/bin/redis-cli /usr/local/bin/redis-cli \
+    && ln -s /usr/bin/redis-cli /usr/local/bin/valkey-cli
 
 COPY runtime /opt/logkv/runtime
 COPY lib /opt/logkv/lib
@@ -17,6 +25,9 @@ COPY launcher /opt/logkv/launcher
 COPY bin /opt/logkv/bin
 COPY LICENSE copyright /opt/logkv/
 COPY --chmod=755 deploy/image/health.sh /usr/local/bin/logkv-health
+COPY --chmod=755 deploy/image/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
+COPY --chmod=755 deploy/image/redis-server.sh /usr/local/bin/redis-server
+COPY --chmod=755 deploy/image/take-volume.sh /usr/local/sbin/logkv-take-volume
 
 # With a very large heap, the servers' AOT cache would have a layout of objects that smaller heaps do not use.
 # Root needs no caches of its own.
@@ -39,5 +50,5 @@ WORKDIR /data
 VOLUME /data
 EXPOSE 6379 9121 16379
 HEALTHCHECK --interval=10s --timeout=6s --start-period=1m CMD ["logkv-health", "ready"]
-ENTRYPOINT ["logkv"]
-CMD ["serve"]
+ENTRYPOINT ["docker-entrypoint.sh"]
+CMD ["redis-server"]

@@ -20,6 +20,13 @@ set -- "http${LOGKV_TLS_CERT:+s}://$host:$LOGKV_HTTP_PORT$path"
 
 # The pipe keeps the password out of the process list. The server's certificate is not verified: the
 # request stays in the container, and the certificate need not name this address.
-printf 'Authorization: Basic %s\n' "$(printf 'default:%s' "$password" | base64 -w 0)" |
-    curl --silent --show-error --fail-with-body --max-time 5 --noproxy '*' --insecure \
-        --header 'Host: localhost' --header @- "$@"
+answer=$(printf 'Authorization: Basic %s\n' "$(printf 'default:%s' "$password" | base64 -w 0)" |
+    curl --silent --show-error --max-time 5 --noproxy '*' --insecure --write-out '%{http_code}' \
+        --header 'Host: localhost' --header @- "$@")
+echo "$answer"
+# The variables lack a password that --requirepass has set. The check then only shows that the server answers.
+case $answer in
+*200) ;;
+*401) [ -z "$password" ] && [ "$path" != /health/leader ] || exit 22 ;;
+*) exit 22 ;; # as from curl --fail
+esac

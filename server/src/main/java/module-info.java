@@ -24,6 +24,8 @@ module dev.logkv.server {
             dev.logkv.cli;
     exports dev.logkv.server.rdb to
             dev.logkv.cli;
+    exports dev.logkv.server.resp to
+            dev.logkv.cli;
     exports dev.logkv.server.spi;
 
     uses dev.logkv.server.spi.ClusterProvider;

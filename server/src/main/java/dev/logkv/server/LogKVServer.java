@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.acl.User;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Compactions;
 import dev.logkv.server.control.Deployment;
@@ -184,6 +185,14 @@ public final class LogKVServer implements AutoCloseable {
                         options.ports().settings(),
                         compactions,
                         backups);
+        String exposed = options.ports().exposedAddress();
+        if (exposed != null && node.acl().users().all().stream().anyMatch(User::isOpen)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "clients need no password on "
+                            + exposed
+                            + ": anyone who can reach it can read and delete data. Keep it on a private network");
+        }
         InetSocketAddress httpAddress = options.ports().httpAddress();
         HttpPort port =
                 httpAddress == null
@@ -194,6 +203,7 @@ public final class LogKVServer implements AutoCloseable {
                                 certificates,
                                 new Access(
                                         options.get(Option.HTTP_HOSTS),
+                                        exposed != null,
                                         node.acl(),
                                         core.commands()),
                                 deployment,

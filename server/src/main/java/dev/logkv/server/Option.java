@@ -72,6 +72,7 @@ final class Option<T> {
 
     // Clients and their commands.
     static final Option<String> PASSWORD = new Option<>();
+    static final Option<Boolean> ALLOW_NO_PASSWORD = of(false);
     static final Option<Path> ACL_FILE = new Option<>();
     static final Option<Integer> CLIENTS_MAX =
             integer("clientsMax", 1, Integer.MAX_VALUE).orElse(16_384);

@@ -146,7 +146,7 @@ public final class ServerOptions {
                 find(Option.ACL_FILE),
                 Commands.NAMES,
                 find(Option.PASSWORD),
-                ports.exposedAddress());
+                get(Option.ALLOW_NO_PASSWORD) ? null : ports.exposedAddress());
     }
 
     /** Returns the login of a node that joins, and so is a client of a member. */
@@ -280,6 +280,15 @@ public final class ServerOptions {
          */
         public Builder sync(boolean sync) {
             return set(Option.DURABILITY, sync ? Durability.SYNC : Durability.BUFFERED);
+        }
+
+        /**
+         * Sets whether users without a password may connect from other machines, for a network that
+         * only trusted clients reach. Each start then logs a warning. HTTP gives those users only
+         * the health checks and the metrics, and a node still needs {@link #clusterTls}.
+         */
+        public Builder allowNoPassword(boolean allow) {
+            return set(Option.ALLOW_NO_PASSWORD, allow);
         }
 
         /** Requires a password, which clients send as UTF-8. It must not be empty. */

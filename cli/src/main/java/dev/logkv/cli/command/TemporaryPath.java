@@ -94,7 +94,8 @@ public final class TemporaryPath implements AutoCloseable {
         deleteTree(path);
     }
 
-    private static void deleteTree(Path path) {
+    /** Deletes a file or a directory with its content, if it exists. */
+    public static void deleteTree(Path path) {
         if (!Files.exists(path)) {
             return;
         }

@@ -53,7 +53,7 @@ final class ConfigFile {
         return reader.finish(file);
     }
 
-    private static String text(InputFile file, Streams streams) throws IOException {
+    static String text(InputFile file, Streams streams) throws IOException {
         file.bytes(); // checks that it exists
         byte[] content;
         try (InputStream in = file.open(streams)) {
@@ -76,7 +76,7 @@ final class ConfigFile {
         String name = line.name();
         if (!schema.has(name)) {
             if (!RedisDirectives.isWithoutSetting(name)) {
-                throw new IllegalArgumentException(describeUnknown(line));
+                throw new IllegalArgumentException(describeUnknown(name, line.hasValue(), schema));
             }
             redisOnly.add(name + " (" + number + ")");
             return;
@@ -103,15 +103,14 @@ final class ConfigFile {
         return later;
     }
 
-    private String describeUnknown(ConfigLine line) {
-        String name = line.name();
+    static String describeUnknown(String name, boolean hasValue, Schema schema) {
         Optional<String> advice = RedisDirectives.advice(name);
         if (advice.isPresent()) {
             return "'" + name + "' is a directive of Redis; " + advice.get();
         }
         Optional<String> meant =
                 Spelling.suggestion(name.replaceFirst("^logkv-", ""), schema.names());
-        if (meant.isEmpty() && !line.hasValue()) {
+        if (meant.isEmpty() && !hasValue) {
             return "unknown setting"; // not quoted, since this may be a file with a password or key
         }
         return "unknown setting '%s'; %s"

@@ -24,8 +24,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The effective settings of a command. A flag overrides a variable, which overrides the file. Only
- * the value that takes effect is checked, by the parser of the flags.
+ * The effective settings of a command. A flag overrides an argument for {@code redis-server}, which
+ * overrides a variable, which overrides the file. Only the value that takes effect is checked, by
+ * the parser of the flags.
  */
 public final class Configuration {
 
@@ -40,6 +41,7 @@ public final class Configuration {
     private final Schema schema;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private @Nullable String password;
+    private @Nullable RedisSettings redis;
 
     private Configuration(CommandLine command) {
         this.command = command;
@@ -50,14 +52,19 @@ public final class Configuration {
      * Sets those options of a parsed command that it has no flag for.
      *
      * @param file null for the one that the environment names, if any
+     * @param redisArguments null unless the command stands in for {@code redis-server}
      */
     public static Configuration apply(
             CommandLine command,
             @Nullable Path file,
+            @Nullable List<String> redisArguments,
             Map<String, String> environment,
             Streams streams)
             throws IOException {
         var configuration = new Configuration(command);
+        if (redisArguments != null) {
+            configuration.redis = new RedisSettings(redisArguments, configuration.schema, streams);
+        }
         configuration.collect(file, environment, streams);
         configuration.choosePassword(streams);
         configuration.assign();
@@ -74,13 +81,20 @@ public final class Configuration {
         return password;
     }
 
+    /** Returns null unless the command stands in for {@code redis-server}. */
+    public @Nullable RedisSettings redis() {
+        return redis;
+    }
+
     public SettingsReport report() {
         return new SettingsReport(schema, settings);
     }
 
     private void collect(@Nullable Path file, Map<String, String> environment, Streams streams)
             throws IOException {
-        Map<String, Setting> flags = flags();
+        Map<String, Setting> flags =
+                new LinkedHashMap<>(redis == null ? Map.of() : redis.settings());
+        flags.putAll(flags());
         Set<String> flagNames = new HashSet<>(flags.keySet());
         String named = environment.getOrDefault(Variables.CONFIG, "").strip();
         if (file != null) {
@@ -109,6 +123,9 @@ public final class Configuration {
                             }
                         });
         settings.putAll(flags);
+        if (redis != null) {
+            redis.complete(settings);
+        }
     }
 
     private static InputFile existingFile(String name) throws IOException {
@@ -155,11 +172,11 @@ public final class Configuration {
         } else {
             settings.remove(PASSWORD_FILE);
             String subject =
-                    text.source() == Setting.Source.FILE
+                    text.source() != Setting.Source.VARIABLE
                             ? text.origin() + ": the password"
                             : text.origin();
             password = PasswordSource.ofText(subject, text.values().getFirst());
-            if (text.source() != Setting.Source.FILE) { // a file's syntax shows what is meant
+            if (text.source() == Setting.Source.VARIABLE) { // a file's syntax shows what is meant
                 PasswordSource.warnOfSlip("the password in " + subject, password, streams);
             }
         }

@@ -1,18 +1,44 @@
 package dev.logkv.cli.config;
 
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Advice on the directives of a redis.conf. None is ignored, since that could lose a guarantee. */
+/**
+ * What each directive of a redis.conf means to LogKV. None is ignored in silence, since that could
+ * lose a guarantee.
+ */
 final class RedisDirectives {
+
+    /** The settings that differ from a directive only by their name. */
+    static final Map<String, String> RENAMED =
+            Map.of(
+                    "requirepass", Schema.PASSWORD,
+                    "aclfile", "acl-file",
+                    "maxclients", "max-clients",
+                    "unixsocket", "unix-socket",
+                    "unixsocketperm", "unix-socket-mode");
+
+    /** The directives that only {@code CONFIG SET} changes. */
+    static final Pattern PARAMETERS =
+            Pattern.compile(
+                    "timeout|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys");
 
     private static final Pattern WITHOUT_SETTING =
             Pattern.compile(
-                    "(aof|auto-aof|rdb|repl|replica|slave|min-replicas|lazyfree|hash|list|set|zset|stream|hll|slowlog|latency|acllog|oom|syslog|lfu|client|proto|active)-.*"
+                    "(aof|auto-aof|rdb|repl|replica|slave|min-replicas|min-slaves|lazyfree|hash|list|set|zset|stream|hll|array|vset|slowlog|commandlog|latency|acllog|oom|syslog|log|crash|lfu|client|proto|active|maxmemory|shutdown|max-new|enable)-.*"
                             + "|append(only|filename|dirname)|rdb(compression|checksum)|active(rehashing|defrag)"
                             + "|save|dbfilename|daemonize|supervised|pidfile|databases|timeout|tcp-backlog|hz|dynamic-hz"
                             + "|protected-mode|always-show-logo|proc-title-template|locale-collate|loadmodule|include"
-                            + "|stop-writes-on-bgsave-error|no-appendfsync-on-rewrite|disable-thp|jemalloc-bg-thread");
+                            + "|stop-writes-on-bgsave-error|no-appendfsync-on-rewrite|disable-thp|jemalloc-bg-thread"
+                            + "|io-threads-do-reads|.*-cpulist|ignore-warnings|sanitize-dump-payload|lookahead|prefetch-batch-max-size"
+                            + "|extended-redis-compatibility|dual-channel-replication-enabled|hide-user-data-from-log");
+
+    /** The directives that have no effect in Redis without one that {@link #refusal} refuses. */
+    private static final Pattern DEPENDENT =
+            Pattern.compile("(master|primary)(auth|user)|cluster-.*|tls-.*");
 
     private RedisDirectives() {}
 
@@ -21,12 +47,11 @@ final class RedisDirectives {
         return Optional.ofNullable(
                 switch (name) {
                     case "requirepass" -> "use 'password' or 'password-file'";
-                    case "user", "rename-command" ->
+                    case "user", "rename-command", "acl-pubsub-default" ->
                             "define users and their commands in an 'acl-file'";
                     case "maxmemory" -> "the data is on disk, so bound it with 'max-disk'";
                     case "appendfsync" ->
                             "'sync yes' is like always, and the default like everysec";
-                    case "unixsocketperm" -> "use 'unix-socket-mode'";
                     case "tls-cert-file" -> "use 'tls-cert'";
                     case "tls-key-file" -> "use 'tls-key'";
                     case "tls-ca-cert-file", "tls-auth-clients" ->
@@ -45,12 +70,40 @@ final class RedisDirectives {
                     case "cluster-node-timeout" -> "use 'election-timeout'";
                     case "logfile", "loglevel" ->
                             "the log goes to standard error, with details after 'debug yes'";
-                    default -> null;
+                    default -> RENAMED.containsKey(name) ? "use '" + RENAMED.get(name) + "'" : null;
                 });
     }
 
     /** Returns whether a name is a directive for which the file has nothing. */
     static boolean isWithoutSetting(String name) {
         return WITHOUT_SETTING.matcher(name).matches();
+    }
+
+    /** Returns whether a directive that is not refused can be left out. */
+    static boolean isUnnecessary(String name) {
+        return isWithoutSetting(name)
+                || DEPENDENT.matcher(name).matches()
+                || advice(name).isPresent();
+    }
+
+    /** Returns what to do instead if a directive asks for something that LogKV would not do. */
+    static @Nullable String refusal(String name, String text) {
+        String value = text.toLowerCase(Locale.ROOT);
+        String advice = advice(name).orElse(null);
+        return switch (name) {
+            case "user", "rename-command" -> advice;
+            case "acl-pubsub-default" -> value.equals("resetchannels") ? null : advice;
+            case "replicaof", "slaveof" -> value.equals("no one") ? null : advice;
+            case "cluster-enabled" -> value.equals(Schema.NO) ? null : advice;
+            case "tls-port" -> value.equals("0") ? null : advice;
+            case "appendfsync" -> value.matches("always|everysec|no") ? null : advice;
+            case "min-replicas-to-write", "min-slaves-to-write" ->
+                    value.equals("0") ? null : "a cluster of 'cluster-peers' writes to a majority";
+            case "port" -> value.matches("0+") ? "LogKV always listens on TCP; give a port" : null;
+            case "databases" -> value.matches("[1-9]|1[0-6]") ? null : "LogKV has 16 databases";
+            case "loadmodule" -> "LogKV has no modules";
+            case "sentinel" -> "a cluster serves Sentinel's clients with 'sentinel-name'";
+            default -> null;
+        };
     }
 }

@@ -20,7 +20,8 @@ final class Schema {
     static final String NO = "no";
 
     /** Options that say where the settings are, or what to do with them. */
-    private static final Set<String> NO_SETTINGS = Set.of("help", "config", "check", "make-cache");
+    private static final Set<String> NO_SETTINGS =
+            Set.of("help", "config", "check", "make-cache", "as-redis-server");
 
     private static final String NEGATION = "no-";
 

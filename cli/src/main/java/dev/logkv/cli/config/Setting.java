@@ -15,6 +15,7 @@ record Setting(String name, List<String> values, Source source, String origin) {
     enum Source {
         FILE,
         VARIABLE,
+        REDIS,
         FLAG
     }
 

@@ -55,6 +55,16 @@ final class Login {
         tls = tls(url.group("tls") != null, files);
     }
 
+    /** Creates the login for a target in this process. */
+    Login(Endpoint endpoint, String password) {
+        this.side = "target";
+        this.endpoint = endpoint;
+        this.password = password;
+        database = null;
+        user = null;
+        tls = null;
+    }
+
     /** Checks a URL and reads the files. */
     static Login of(String side, String url, Secrets files, Streams streams) throws IOException {
         Matcher parts = URL.matcher(url);

@@ -19,7 +19,11 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
     private static final int WORD_OVERHEAD_BYTES = 32;
 
     static Replicated read(RespInput input, long bytesMax) throws IOException {
-        String header = input.line();
+        return read(input.line(), input, bytesMax);
+    }
+
+    /** Reads a command whose first line has been read. */
+    static Replicated read(String header, RespInput input, long bytesMax) throws IOException {
         long count = RespInput.number('*', header);
         List<byte[]> words = new ArrayList<>();
         long bytes = 0;

@@ -1,6 +1,8 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.config.RedisSettings;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -9,18 +11,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the files of a Redis whose directory or volume a server has been given. They are no reason
- * to refuse the start, because {@code logkv migrate} needs that very server as its target. Only
- * names count, since the files may belong to another user.
+ * Finds the files of a Redis whose directory or volume a server has been given. For a plain {@code
+ * serve}, they are no reason to refuse the start, because {@code logkv migrate} needs that very
+ * server as its target.
  */
 final class RedisFiles {
     private static final String NAMES = "{*.rdb,*.aof,appendonlydir}";
 
     /** The image keeps the store in this subdirectory of its volume. */
     private static final String IMAGE_DIRECTORY = "store";
+
+    private static final Pattern MANIFEST_LINE =
+            Pattern.compile("file (\\S+) seq \\d+ type ([bih])(?: .*)?|#.*|");
 
     private static final int FILES_SHOWN = 3;
 
@@ -53,7 +60,54 @@ final class RedisFiles {
                                 remedy));
     }
 
-    private static List<Path> filesIn(Path directory) {
+    static Path directory(RedisSettings redis) {
+        return Path.of(redis.value("dir", "")).toAbsolutePath().normalize();
+    }
+
+    /**
+     * Returns Redis's snapshot, or the parts of its append-only file in order, or nothing. A newer
+     * append-only file counts even without {@code appendonly yes}, which may just have been
+     * removed.
+     */
+    static List<Path> toLoad(RedisSettings redis) throws IOException {
+        Path snapshot = directory(redis).resolve(redis.value("dbfilename", "dump.rdb"));
+        List<Path> log = appendOnly(redis);
+        if (Files.notExists(snapshot)) {
+            return log;
+        }
+        boolean prefersLog =
+                !log.isEmpty()
+                        && (redis.value("appendonly", "no").equalsIgnoreCase("yes")
+                                || log.getLast().toFile().lastModified()
+                                        > snapshot.toFile().lastModified());
+        return prefersLog ? log : List.of(snapshot);
+    }
+
+    private static List<Path> appendOnly(RedisSettings redis) throws IOException {
+        String name = redis.value("appendfilename", "appendonly.aof");
+        Path parts = directory(redis).resolve(redis.value("appenddirname", "appendonlydir"));
+        Path manifest = parts.resolve(name + ".manifest");
+        if (Files.notExists(manifest)) {
+            Path single = directory(redis).resolve(name); // before Redis 7
+            return Files.notExists(single) ? List.of() : List.of(single);
+        }
+        var files = new ArrayList<Path>();
+        for (String line : Files.readAllLines(manifest)) {
+            Matcher entry = MANIFEST_LINE.matcher(line);
+            if (!entry.matches()) {
+                throw CommandFailure.badInput(manifest + " has the unexpected line " + line);
+            }
+            if (entry.group(2) != null && !entry.group(2).equals("h")) { // history
+                files.add(
+                        entry.group(2).equals("b") ? 0 : files.size(),
+                        parts.resolve(entry.group(1)));
+            }
+        }
+        return files;
+    }
+
+    /** Only names count, since the files may belong to another user. */
+    static List<Path> filesIn(Path directory) {
         var files = new ArrayList<Path>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, NAMES)) {
             entries.forEach(files::add);

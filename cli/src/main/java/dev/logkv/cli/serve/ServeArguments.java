@@ -14,6 +14,7 @@ import static dev.logkv.cli.serve.ServeOption.JOIN;
 
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
+import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.SingleWriterArgument;
@@ -28,12 +29,14 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ServeArguments {
     private final CommandSpec command;
     private final @Nullable String password;
+    private final @Nullable RedisSettings redis;
     private @Nullable Backup repository;
 
     /** The password is from the environment or the configuration file; it has no flag. */
-    ServeArguments(CommandSpec command, @Nullable String password) {
+    ServeArguments(CommandSpec command, @Nullable String password, @Nullable RedisSettings redis) {
         this.command = command;
         this.password = password;
+        this.redis = redis;
     }
 
     <T> @Nullable T find(ServeOption option, Class<T> type) {
@@ -56,6 +59,11 @@ final class ServeArguments {
 
     @Nullable String password() {
         return password;
+    }
+
+    /** Returns the settings of the {@code redis-server} that this server stands in for, if any. */
+    Optional<RedisSettings> redis() {
+        return Optional.ofNullable(redis);
     }
 
     boolean foundsOrJoins() {

@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -77,6 +80,15 @@ public final class ServeCommand implements Callable<Integer> {
                     "Write a cache of the server's classes into the installation, with which later servers start faster, and exit. Give no other option.")
     private boolean makesCache;
 
+    @Option(
+            names = "--as-redis-server",
+            arity = "0..*",
+            paramLabel = "ARGUMENT",
+            parameterConsumer = Remainder.class,
+            description =
+                    "Take all further arguments as redis-server does, run scripts, and load Redis's files at the first start. The store is 'store' in Redis's directory.")
+    private @Nullable List<String> redisArguments;
+
     private final StoreArguments store = new StoreArguments();
 
     /** Adds the {@link ServeOption}s, and then those of the store. */
@@ -90,6 +102,16 @@ public final class ServeCommand implements Callable<Integer> {
         }
     }
 
+    /** Gives an option all arguments that follow it. */
+    static final class Remainder implements IParameterConsumer {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's signature
+        public void consumeParameters(Stack<String> rest, ArgSpec option, CommandSpec command) {
+            option.setValue(List.copyOf(rest.reversed()));
+            rest.clear();
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
         if (makesCache) {
@@ -98,13 +120,18 @@ public final class ServeCommand implements Callable<Integer> {
             return ExitCodes.OK;
         }
         Configuration configuration =
-                Configuration.apply(spec.commandLine(), file, System.getenv(), context.streams());
+                Configuration.apply(
+                        spec.commandLine(),
+                        file,
+                        redisArguments,
+                        System.getenv(),
+                        context.streams());
         if (!configuration.has("dir")) {
             throw new ParameterException(
                     spec.commandLine(),
                     "Missing required parameter: 'DIR'; or set LOGKV_DIR, or 'dir' in the file of --config");
         }
-        var arguments = new ServeArguments(spec, configuration.password());
+        var arguments = new ServeArguments(spec, configuration.password(), configuration.redis());
         try (var stop = new StopSignal()) {
             return stop.exitWith(serve(arguments, configuration.report(), stop));
         }

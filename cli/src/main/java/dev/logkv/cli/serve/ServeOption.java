@@ -34,7 +34,7 @@ enum ServeOption {
             "Port for Redis clients; 0 chooses a free one. Default: 6379, or the port that a node of a cluster has."),
     BIND(
             text("ADDRESS"),
-            "Addresses to listen on, separated by commas; 0.0.0.0 for all of IPv4, or :: for all. Any but a loopback address needs a password for every user, or --tls-ca. Default: 127.0.0.1, or the advertised host of a node."),
+            "Addresses to listen on, separated by commas; 0.0.0.0 for all of IPv4, or :: for all. Any but a loopback address needs a password for every user, --tls-ca or --allow-no-password. Default: 127.0.0.1, or the advertised host of a node."),
     UNIX_SOCKET(file(), "Also serve Redis clients on this Unix socket, without TLS."),
     UNIX_SOCKET_MODE(
             text("MODE").needs(UNIX_SOCKET),
@@ -62,6 +62,9 @@ enum ServeOption {
     PASSWORD_FILE(
             file(),
             "Require the password in this file, which has one line of UTF-8. Default: the variable LOGKV_PASSWORD, 'password' in the configuration file, or none."),
+    ALLOW_NO_PASSWORD(
+            toggle().sets(() -> ServerOptions.Builder::allowNoPassword),
+            "Serve other machines without a password, on a network that only trusted clients reach. HTTP then has only /health and /metrics, and nodes still need --cluster-tls-*."),
     ACL_FILE(
             file(),
             "Take users and their permissions from this file, in Redis's ACL syntax with hashed passwords. ACL LOAD reads it again."),

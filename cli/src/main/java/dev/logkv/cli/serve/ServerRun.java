@@ -7,6 +7,7 @@ import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
 import static dev.logkv.cli.serve.ServeOption.IO_THREADS;
 import static dev.logkv.cli.serve.ServeOption.PORT;
 import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
+import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
 import static dev.logkv.cli.serve.ServeOption.SYNC;
 import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
 import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
@@ -25,12 +26,14 @@ import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
+import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ReplyException;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
@@ -75,7 +78,10 @@ final class ServerRun {
             throws IOException {
         boolean isMember = ClusterProvider.isMember(store.directory());
         int replicas = NodeLayout.shards(store.directory()).size();
-        RedisFiles.warning(store.directory()).ifPresent(streams::say);
+        given.redis()
+                .ifPresentOrElse(
+                        redis -> redis.notes().forEach(streams::say),
+                        () -> RedisFiles.warning(store.directory()).ifPresent(streams::say));
         return ServerSettings.of(given, isMember, replicas, streams, streams::say).memory();
     }
 
@@ -106,15 +112,24 @@ final class ServerRun {
                         context.streams(),
                         ServerLog::warn);
         origins.forEach(ServerLog::info);
-        RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
+        RedisSettings redis = given.redis().orElse(null);
+        if (redis != null) {
+            redis.notes().forEach(ServerLog::info);
+        }
         if (given.has(RESTORE_IF_EMPTY)) {
             StartupRestore.run(
                     given.repository().orElseThrow(), store.directory(), given.has(CLUSTER_INIT));
         }
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
+        if (redis == null
+                || isNode
+                || !new RedisImport(store.directory(), redis)
+                        .run(run.scratchOptions().scripts(given.has(SCRIPTS)), context.streams())) {
+            RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
+        }
         if (given.orElse(WARM_UP, true)) {
-            ServerLog.info(WarmUp.run(run.warmUpOptions(), isNode));
+            ServerLog.info(WarmUp.run(run.scratchOptions(), isNode));
         }
         if (isNode) {
             run.serveNode();
@@ -124,7 +139,7 @@ final class ServerRun {
         ServerLog.info("stopped; the store is closed");
     }
 
-    private ServerOptions.Builder warmUpOptions() {
+    private ServerOptions.Builder scratchOptions() {
         ServerOptions.Builder options =
                 ServerOptions.builder().verifyReads(given.orElse(VERIFY_READS, true));
         Optional.ofNullable(given.find(IO_THREADS, Integer.class)).ifPresent(options::ioThreads);
@@ -247,6 +262,11 @@ final class ServerRun {
     }
 
     private void reportReady(LogKVServer server) {
+        given.redis()
+                .ifPresent(
+                        redis ->
+                                redis.parameters()
+                                        .forEach((name, value) -> set(server, name, value)));
         given.repository()
                 .ifPresent(
                         repository ->
@@ -266,6 +286,15 @@ final class ServerRun {
                 "ready for Redis clients on %s (%s)"
                         .formatted(format(server.address()), settings.protection()));
         ServiceManager.announceReady();
+    }
+
+    private static void set(LogKVServer server, String parameter, String value) {
+        try {
+            server.execute("CONFIG", "SET", parameter, value);
+            ServerLog.info(parameter + " is set to " + value);
+        } catch (ReplyException e) {
+            throw CommandFailure.usage("invalid value for " + parameter + ": " + e.getMessage());
+        }
     }
 
     /** Fails if an address cannot be bound, so that no empty store is left behind. */

@@ -1,6 +1,7 @@
 package dev.logkv.cli.serve;
 
 import static dev.logkv.cli.serve.ServeOption.ACL_FILE;
+import static dev.logkv.cli.serve.ServeOption.ALLOW_NO_PASSWORD;
 import static dev.logkv.cli.serve.ServeOption.BIND;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_HOST;
@@ -87,9 +88,10 @@ record ServerSettings(
                 && !bind.isLoopbackAddress()
                 && password == null
                 && aclFile == null
+                && !given.has(ALLOW_NO_PASSWORD)
                 && !given.has(TLS_CA)) {
             throw CommandFailure.usage(
-                    "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca"
+                    "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca. If only trusted clients can reach this network, give --allow-no-password, or set LOGKV_ALLOW_NO_PASSWORD=yes"
                             .formatted(given.get(BIND, String.class), PasswordSource.VARIABLE));
         }
         int clientsMax =

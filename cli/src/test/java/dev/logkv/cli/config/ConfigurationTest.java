@@ -320,6 +320,7 @@ class ConfigurationTest {
         return Configuration.apply(
                 SERVE,
                 null,
+                null,
                 environment,
                 Streams.of(new ByteArrayInputStream(file), warnings, warnings));
     }

@@ -276,7 +276,11 @@ class ServerSettingsTest {
         var command = new CommandLine(ServeCommand.class);
         command.parseArgs(arguments);
         return ServerSettings.of(
-                new ServeArguments(command.getCommandSpec(), null), isMember, 0, STREAMS, _ -> {});
+                new ServeArguments(command.getCommandSpec(), null, null),
+                isMember,
+                0,
+                STREAMS,
+                _ -> {});
     }
 
     private Path file(byte[] content) throws IOException {

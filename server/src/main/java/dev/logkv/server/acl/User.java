@@ -130,7 +130,7 @@ public final class User {
     }
 
     /** Returns whether a client can act as this user without knowing a password. */
-    boolean isOpen() {
+    public boolean isOpen() {
         return enabled && acceptsAnyPassword;
     }
 

@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  * and known names are accepted.
  *
  * @param hostNames the known names, in lower case
+ * @param isExposed whether other machines can connect without a certificate
  */
-public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
+public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandTable commands) {
     private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
+    private static final List<String> OF_STATUS = List.of("INFO", "SLOWLOG GET");
 
     /** Returns the answer to a request that is refused, or null if it may proceed. */
     @Nullable Page refusal(HttpRequest request) {
@@ -44,8 +46,17 @@ public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
         String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         User user = userOf(authorization);
         List<String> commands = commandsOf(request.uri());
+        boolean needsPassword =
+                isExposed && user != null && user.isOpen() && commands.equals(OF_STATUS);
+        if (needsPassword && !(acl.hasFile() && authorization.isEmpty())) {
+            return Page.text(
+                    HttpResponseStatus.FORBIDDEN,
+                    "without a password, only /health and /metrics are served");
+        }
         boolean isAllowed =
-                user != null && commands.stream().allMatch(command -> mayRun(user, command));
+                user != null
+                        && !needsPassword
+                        && commands.stream().allMatch(command -> mayRun(user, command));
         // A browser asks for a password only after status 401.
         if (user == null || (!isAllowed && authorization.isEmpty())) {
             return Page.text(
@@ -80,7 +91,7 @@ public record Access(Set<String> hostNames, Acl acl, CommandTable commands) {
         return switch (uri.split("\\?", 2)[0]) {
             case "/health", "/health/leader", "/health/ready" -> List.of();
             case "/metrics" -> List.of("INFO");
-            default -> List.of("INFO", "SLOWLOG GET");
+            default -> OF_STATUS;
         };
     }
 

@@ -1,0 +1,104 @@
+package dev.logkv.cli.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.server.resp.InlineRequest;
+import dev.logkv.server.resp.ProtocolException;
+import dev.logkv.server.resp.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads the arguments of {@code redis-server} and the files that they name, as Redis does. */
+final class RedisConf {
+
+    /** A directive with its name in lower case. Its values may be secret. */
+    record Directive(String name, List<String> values, String origin) {
+        String value() {
+            return String.join(" ", values);
+        }
+    }
+
+    private static final int INCLUDES_MAX = 100;
+
+    private final Streams streams;
+    private final Map<String, Directive> directives = new LinkedHashMap<>();
+    private int includes;
+
+    private RedisConf(Streams streams) {
+        this.streams = streams;
+    }
+
+    /** Returns the last directive of each name. */
+    static Map<String, Directive> read(List<String> arguments, Streams streams) throws IOException {
+        var conf = new RedisConf(streams);
+        int next = 0;
+        if (!arguments.isEmpty() && !arguments.getFirst().startsWith("--")) {
+            conf.addFile(arguments.get(next++));
+        }
+        while (next < arguments.size()) {
+            String origin = "argument " + (next + 1) + " of redis-server";
+            if (!arguments.get(next).startsWith("--")) {
+                throw CommandFailure.usage(origin + " must begin with --");
+            }
+            var words = new ArrayList<>(split(arguments.get(next++).substring(2), origin));
+            // A password may begin with hyphens.
+            boolean takesAny = words.equals(List.of("requirepass"));
+            while (next < arguments.size() && (takesAny || !arguments.get(next).startsWith("--"))) {
+                words.add(arguments.get(next++));
+                takesAny = false;
+            }
+            conf.add(words, origin);
+        }
+        return conf.directives;
+    }
+
+    private void addFile(String name) throws IOException {
+        if (++includes > INCLUDES_MAX) {
+            throw CommandFailure.usage("too many files are included; does one include itself?");
+        }
+        for (InputFile file : new InputFile(Path.of(name)).expand()) {
+            List<String> lines = ConfigFile.text(file, streams).lines().toList();
+            for (int i = 0; i < lines.size(); i++) {
+                String origin = file + ":" + (i + 1);
+                if (!ConfigLine.isBlank(lines.get(i))) {
+                    add(split(lines.get(i), origin), origin);
+                }
+            }
+        }
+    }
+
+    private void add(List<String> words, String origin) throws IOException {
+        if (words.isEmpty() || !words.getFirst().matches("[\\w-]{1,64}")) {
+            throw CommandFailure.usage(origin + ": expected a name, a space and a value");
+        }
+        var directive =
+                new Directive(
+                        Schema.name(words.getFirst().toLowerCase(Locale.ROOT)),
+                        words.subList(1, words.size()),
+                        origin);
+        if (directive.name().equals("include")) {
+            addFile(directive.value());
+        } else {
+            directives.put(directive.name(), directive);
+        }
+    }
+
+    private static List<String> split(String line, String origin) {
+        try {
+            return Stream.of(InlineRequest.split(Text.of(line.getBytes(UTF_8))))
+                    .map(word -> new String(word, UTF_8))
+                    .toList();
+        } catch (ProtocolException _) {
+            throw CommandFailure.usage(origin + ": the quotes are unbalanced");
+        }
+    }
+}

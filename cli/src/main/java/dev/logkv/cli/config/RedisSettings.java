@@ -1,0 +1,198 @@
+package dev.logkv.cli.config;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.config.RedisConf.Directive;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.SizeConverter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * The settings that the arguments of {@code redis-server} stand for. Each directive is applied,
+ * named as unnecessary, or refused.
+ */
+public final class RedisSettings {
+
+    private static final String MAX_DISK = "max-disk";
+    private static final String POLICY = "maxmemory-policy";
+    private static final long MAX_DISK_MIB_MIN = 32;
+    private static final long SCRIPT_MILLIS_DEFAULT = 5000;
+
+    /** The directives that say where Redis's data is. */
+    private static final Set<String> OF_FILES =
+            Set.of("dbfilename", "appendfilename", "appenddirname");
+
+    private final Schema schema;
+    private final Map<String, Directive> directives;
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private final Map<String, String> parameters = new LinkedHashMap<>();
+    private final List<String> unnecessary = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    RedisSettings(List<String> arguments, Schema schema, Streams streams) throws IOException {
+        this.schema = schema;
+        directives = RedisConf.read(arguments, streams);
+        var problems = new ArrayList<String>();
+        for (Directive directive : directives.values()) {
+            try {
+                add(directive);
+            } catch (IllegalArgumentException e) {
+                problems.add(directive.origin() + ": " + e.getMessage());
+            }
+        }
+        if (!problems.isEmpty()) {
+            String last = problems.removeLast();
+            problems.forEach(streams::say);
+            throw CommandFailure.usage(last);
+        }
+    }
+
+    /** Returns the value of a directive. */
+    public String value(String name, String ifAbsent) {
+        Directive directive = directives.get(name);
+        return directive == null ? ifAbsent : directive.value();
+    }
+
+    /** Returns the parameters to set with {@code CONFIG SET}. */
+    public Map<String, String> parameters() {
+        return parameters;
+    }
+
+    /** Returns the lines for the log about the directives that are not applied as they are. */
+    public List<String> notes() {
+        var lines = new ArrayList<>(notes);
+        if (!unnecessary.isEmpty()) {
+            lines.add(
+                    "these settings of Redis are unnecessary and have no effect: "
+                            + String.join(", ", unnecessary));
+        }
+        return lines;
+    }
+
+    /** Returns the settings that the directives give, by name. */
+    Map<String, Setting> settings() {
+        return settings;
+    }
+
+    /** Adds the settings that follow from Redis's behavior, unless a source has them. */
+    void complete(Map<String, Setting> all) {
+        all.putIfAbsent("scripts", setting("scripts", Schema.YES, "redis-server"));
+        all.putIfAbsent("dir", setting("dir", "store", "redis-server"));
+        Directive memory = directives.get("maxmemory");
+        Setting policy = all.get(POLICY);
+        boolean evicts =
+                policy != null && !policy.values().getFirst().equalsIgnoreCase("noeviction");
+        long bytes = memory == null ? 0 : bytesOf(memory);
+        if (memory != null && bytes > 0 && evicts && !all.containsKey(MAX_DISK)) {
+            // The data takes about half of the directory.
+            String size = Math.max(MAX_DISK_MIB_MIN, 2 * Math.ceilDiv(bytes, 1 << 20)) + "M";
+            all.put(MAX_DISK, setting(MAX_DISK, size, memory.origin()));
+            notes.add("'maxmemory' is applied as 'max-disk " + size + "', half of which is data");
+        } else if (bytes > 0) {
+            notes.add("'maxmemory' has no effect: the data is on disk, and 'max-disk' bounds it");
+        } else if (evicts && settings.containsKey(POLICY) && !all.containsKey(MAX_DISK)) {
+            all.remove(POLICY); // Redis would not evict either
+            unnecessary.add(POLICY);
+        }
+    }
+
+    private static long bytesOf(Directive memory) {
+        try {
+            return new SizeConverter().convert(memory.value().replaceFirst("(?<=\\d)[bB]$", ""));
+        } catch (TypeConversionException e) {
+            throw CommandFailure.usage(memory.origin() + ": " + e.getMessage());
+        }
+    }
+
+    private void add(Directive directive) {
+        String name = directive.name();
+        String value = directive.value().toLowerCase(Locale.ROOT);
+        String refusal = RedisDirectives.refusal(name, value);
+        if (refusal != null) {
+            throw new IllegalArgumentException("'" + name + "' is not supported; " + refusal);
+        }
+        switch (name) {
+            case "requirepass", Schema.PASSWORD -> {
+                if (directive.values().size() != 1) {
+                    throw new IllegalArgumentException("'" + name + "' needs exactly one value");
+                }
+                setIf(!value.isEmpty(), directive, Schema.PASSWORD, directive.value());
+            }
+            case "dir" -> set(directive, name, Path.of(directive.value(), "store").toString());
+            case "appendfsync" -> setIf(value.equals("always"), directive, "sync", Schema.YES);
+            case "loglevel" -> setIf(value.equals("debug"), directive, "debug", Schema.YES);
+            case "protected-mode" ->
+                    setIf(!value.equals(Schema.NO), directive, "allow-no-password", Schema.NO);
+            case "lua-time-limit", "busy-reply-threshold" -> // Redis does not abort a script then
+                    setIf(
+                            value.matches("\\d{1,9}")
+                                    && Long.parseLong(value) > SCRIPT_MILLIS_DEFAULT,
+                            directive,
+                            "script-time",
+                            value + "ms");
+            case "unixsocketperm" ->
+                    setIf(
+                            directives.containsKey("unixsocket") && !value.equals("0"),
+                            directive,
+                            "unix-socket-mode",
+                            value);
+            case POLICY -> {
+                String nearest = value.replaceFirst("-(lfu|lrm)$", "-lru");
+                set(directive, name, nearest);
+                if (!nearest.equals(value)) {
+                    notes.add("the policy " + value + " is applied as " + nearest);
+                }
+            }
+            case "save", "appendonly" ->
+                    notes.add(
+                            "'%s' is unnecessary: LogKV always writes to disk, so a restart keeps all data"
+                                    .formatted(name));
+            case "maxmemory" -> {} // it depends on the other sources
+            default -> addOther(directive);
+        }
+    }
+
+    private void addOther(Directive directive) {
+        String name = RedisDirectives.RENAMED.getOrDefault(directive.name(), directive.name());
+        if (schema.has(name)) {
+            boolean isBare = directive.values().isEmpty();
+            if (isBare && !schema.isSwitch(name)) {
+                throw new IllegalArgumentException("'" + directive.name() + "' needs a value");
+            }
+            String value = isBare ? Schema.YES : directive.value();
+            setIf(!value.isEmpty(), directive, name, value);
+        } else if (RedisDirectives.PARAMETERS.matcher(name).matches()) {
+            parameters.put(name, directive.value());
+        } else if (!OF_FILES.contains(name)) {
+            if (!RedisDirectives.isUnnecessary(name)) {
+                throw new IllegalArgumentException(
+                        ConfigFile.describeUnknown(name, !directive.values().isEmpty(), schema));
+            }
+            unnecessary.add(name);
+        }
+    }
+
+    private void setIf(boolean isNeeded, Directive directive, String name, String value) {
+        if (isNeeded) {
+            set(directive, name, value);
+        } else {
+            unnecessary.add(directive.name());
+        }
+    }
+
+    private void set(Directive directive, String name, String value) {
+        Setting setting = setting(name, value, directive.origin());
+        settings.put(setting.name(), setting);
+    }
+
+    private Setting setting(String name, String value, String origin) {
+        return schema.setting(name, value, Setting.Source.REDIS, origin);
+    }
+}

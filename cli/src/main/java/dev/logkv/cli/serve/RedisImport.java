@@ -1,0 +1,158 @@
+package dev.logkv.cli.serve;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.cli.command.TemporaryPath;
+import dev.logkv.cli.config.RedisSettings;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.migrate.SavedData;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.client.Endpoint;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Creates a server's store from the files of the Redis that it replaces. The store is built under
+ * another name, so it is either complete or absent. Redis's files stay unchanged, and a receipt
+ * beside the store identifies them.
+ */
+final class RedisImport {
+    private final Path store;
+    private final Path receipt;
+    private final RedisSettings redis;
+
+    RedisImport(Path store, RedisSettings redis) {
+        this.store = store.toAbsolutePath().normalize();
+        this.receipt = Path.of(this.store + ".from-redis");
+        this.redis = redis;
+    }
+
+    /**
+     * Loads Redis's files if there is no store yet, and otherwise checks that they are unchanged.
+     *
+     * @param options for the scratch server
+     * @return whether the store was made from Redis's files, now or earlier
+     */
+    boolean run(ServerOptions.Builder options, Streams streams) throws IOException {
+        if (DiskStores.holdsStore(store)) {
+            return Files.exists(receipt) && checkUnchanged(RedisFiles.toLoad(redis));
+        }
+        List<Path> files = RedisFiles.toLoad(redis);
+        List<Path> others = RedisFiles.filesIn(RedisFiles.directory(redis));
+        if (files.isEmpty() && others.isEmpty()) {
+            Files.deleteIfExists(receipt);
+            return false;
+        }
+        if (files.isEmpty()) {
+            throw CommandFailure.unusable(
+                    "found %s, but none has the name that Redis would load; give --dbfilename or --appendfilename, or move them away to start empty"
+                            .formatted(others));
+        }
+        ServerLog.info("loading the data of Redis from " + files);
+        try {
+            load(files, options, streams);
+        } catch (CommandFailure | IOException | UncheckedIOException e) {
+            streams.say(
+                    "cannot load the data of Redis, whose files are unchanged. To start empty, move them away");
+            throw e;
+        }
+        return true;
+    }
+
+    private boolean checkUnchanged(List<Path> files) throws IOException {
+        if (!Files.readAllLines(receipt).containsAll(identities(files))) {
+            throw CommandFailure.unusable(
+                    "Redis has written %s since they were loaded into %s. Move that directory away to load them again, or move Redis's files away to keep LogKV's data"
+                            .formatted(files, store));
+        }
+        if (!files.isEmpty()) {
+            ServerLog.info(files + " were loaded earlier, and lack all writes since then");
+        }
+        return true;
+    }
+
+    private void load(List<Path> files, ServerOptions.Builder options, Streams streams)
+            throws IOException {
+        Path scratch = Path.of(store + ".loading");
+        Files.createDirectories(store.resolveSibling(""));
+        try (FileChannel lock = FileChannel.open(receipt, CREATE, WRITE)) {
+            if (lock.tryLock() == null || DiskStores.holdsStore(store)) {
+                throw CommandFailure.unusable("another server is loading it into " + store);
+            }
+            try {
+                TemporaryPath.deleteTree(scratch);
+                List<String> identities = identities(files);
+                String summary = loadInto(scratch, files, options, streams);
+                if (!identities.equals(identities(RedisFiles.toLoad(redis)))) {
+                    throw CommandFailure.unusable("the files have changed; stop Redis first");
+                }
+                lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));
+                lock.force(true);
+                Files.move(scratch, store, StandardCopyOption.ATOMIC_MOVE);
+                try (FileChannel parent = FileChannel.open(store.resolveSibling(""))) {
+                    parent.force(true);
+                }
+                ServerLog.info("loaded " + summary + "; Redis's files get no further writes");
+            } finally {
+                TemporaryPath.deleteTree(scratch);
+            }
+        }
+    }
+
+    private static String loadInto(
+            Path directory, List<Path> files, ServerOptions.Builder template, Streams streams) {
+        String password = UUID.randomUUID().toString();
+        var millis = new AtomicLong(1);
+        ServerOptions options =
+                template.port(0)
+                        .password(password)
+                        .clock(() -> Instant.ofEpochMilli(millis.get()))
+                        .build();
+        try (LogKV db = LogKV.open(directory, options.storeOptions().build());
+                LogKVServer server = LogKVServer.start(db, options)) {
+            var address =
+                    new Endpoint(
+                            server.address().getAddress().getHostAddress(),
+                            server.address().getPort());
+            String summary = SavedData.load(files, address, password, millis::set, streams);
+            db.sync();
+            return summary;
+        }
+    }
+
+    /** A snapshot ends with its checksum, and a log grows. A copy may have other times. */
+    private static List<String> identities(List<Path> files) throws IOException {
+        var lines = new ArrayList<String>();
+        for (Path file : files) {
+            try (var in = new RandomAccessFile(file.toFile(), "r")) {
+                var end = new byte[Math.clamp(in.length(), 0, 2 * Long.BYTES)];
+                in.seek(in.length() - end.length);
+                in.readFully(end);
+                lines.add(
+                        file.getFileName()
+                                + " "
+                                + in.length()
+                                + " "
+                                + HexFormat.of().formatHex(end));
+            }
+        }
+        return lines;
+    }
+}
