@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Visits all keys of the selected database in batches. A key may be visited more than once. */
 final class KeyScan {
@@ -22,9 +23,12 @@ final class KeyScan {
     private static final int RESTARTS_MAX = 5;
 
     private final Deployment deployment;
+    private final byte @Nullable [] pattern;
     private final ProgressReporter progress;
 
-    KeyScan(Deployment deployment, ProgressReporter progress) {
+    /** Visits only the keys that match a pattern, unless that is null. */
+    KeyScan(Deployment deployment, byte @Nullable [] pattern, ProgressReporter progress) {
+        this.pattern = pattern;
         this.deployment = deployment;
         this.progress = progress;
     }
@@ -84,7 +88,12 @@ final class KeyScan {
         }
         return pager.next(
                 count -> {
-                    Object[] scan = {"SCAN", cursor, "COUNT", count};
+                    Object[] scan =
+                            pattern == null
+                                    ? new Object[] {"SCAN", cursor, "COUNT", count}
+                                    : new Object[] {
+                                        "SCAN", cursor, "COUNT", count, "MATCH", pattern
+                                    };
                     Reply reply = deployment.call(master, pager, scan);
                     reply.check();
                     return Optional.of(reply);

@@ -17,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param deadline on the source's clock, as {@code PEXPIRETIME} gives it
  * @param value null if the key is absent
  * @param server where it was scanned, and may expire while it is read; null if it is in RDB form
+ * @param origin its name in the source, which differs while it has a temporary one in the target
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity
-record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable KeyReader server) {
+record KeyState(
+        byte[] name,
+        long deadline,
+        @Nullable Value value,
+        @Nullable KeyReader server,
+        byte[] origin) {
     private static final int PAGE_BYTES = RdbElements.PART_BYTES;
 
     /** What an element counts in a page, besides its content. */
@@ -52,6 +58,10 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
         }
     }
 
+    KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable KeyReader server) {
+        this(name, deadline, value, server, name);
+    }
+
     /** Returns a key in RDB form. */
     static KeyState saved(
             byte[] name, long deadline, @Nullable RdbValue saved, ProgressReporter progress) {
@@ -65,6 +75,10 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
         return new KeyState(name, deadline, value, null);
     }
 
+    KeyState named(byte[] inTarget) {
+        return new KeyState(inTarget, deadline, value, server, origin);
+    }
+
     boolean isOnePage() {
         return value instanceof Elements elements && elements.isOnePage();
     }
@@ -74,7 +88,7 @@ record KeyState(byte[] name, long deadline, @Nullable Value value, @Nullable Key
         return server != null
                 && deadline >= 0
                 && !isOnePage()
-                && server.deadline(name) == Clocks.ABSENT;
+                && server.deadline(origin) == Clocks.ABSENT;
     }
 
     /** Returns how much earlier than in the target it may expire in the source. */

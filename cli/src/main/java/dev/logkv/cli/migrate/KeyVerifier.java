@@ -33,6 +33,9 @@ final class KeyVerifier {
     /** The deadlines in the target. */
     private final Map<KeyState, Long> deadlines = new HashMap<>();
 
+    /** The keys whose deadline differs, which is reported only if their content is equal. */
+    private final List<KeyState> otherDeadlines = new ArrayList<>();
+
     private final List<Request> requests = new ArrayList<>();
     private final List<Check> checks = new ArrayList<>();
 
@@ -48,7 +51,7 @@ final class KeyVerifier {
         Map<KeyState, String> differences = differences(target, keys);
         differences.forEach(
                 (key, how) ->
-                        target.report.add(Kind.DIFFERS, Subject.key(database, key.name()), how));
+                        target.report.add(Kind.DIFFERS, Subject.key(database, key.origin()), how));
         return keys.stream().filter(key -> !differences.containsKey(key)).toList();
     }
 
@@ -76,6 +79,7 @@ final class KeyVerifier {
             }
         }
         flush();
+        otherDeadlines.forEach(key -> differences.putIfAbsent(key, "the deadline differs"));
         Map<Endpoint, Long> times = new HashMap<>();
         differences.keySet().removeIf(key -> hasExpiredOnBothSides(key, times));
         return differences;
@@ -96,9 +100,10 @@ final class KeyVerifier {
         boolean isExact =
                 target.reader.hasExactDeadlines()
                         && (key.server() == null || key.server().hasExactDeadlines());
-        return target.clocks.matches(key.name(), key.deadline(), actual, isExact)
-                ? null
-                : "the deadline differs";
+        if (!target.clocks.matches(key.name(), key.deadline(), actual, isExact)) {
+            otherDeadlines.add(key);
+        }
+        return null;
     }
 
     private boolean hasOnlyDueFields(KeyState key) {

@@ -164,6 +164,6 @@ final class KeyWriter {
     }
 
     private void report(Kind kind, KeyState key, String reason) {
-        target.report.add(kind, Subject.key(database, key.name()), reason);
+        target.report.add(kind, Subject.key(database, key.origin()), reason);
     }
 }

@@ -44,6 +44,7 @@ import picocli.CommandLine.ParentCommand;
             "  logkv migrate redis://127.0.0.1:6379 redis://127.0.0.1:6380",
             "  logkv migrate redis://127.0.0.1:6379/2 redis://127.0.0.1:6380/0",
             "  logkv migrate dump.rdb redis://127.0.0.1:6380",
+            "  logkv migrate --match 'order:*' redis://127.0.0.1:7005 redis://127.0.0.1:6380",
             "  logkv migrate --follow redis://127.0.0.1:6379 redis://127.0.0.1:6380",
             "  logkv migrate rediss://reader@old redis://new --source-password-file old.txt"
         })
@@ -77,6 +78,24 @@ public final class MigrateCommand implements Callable<Integer> {
                             + " is LogKV; or only the keys of the selected databases. Needed to"
                             + " repeat an interrupted run.")
     private boolean replace;
+
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
+            description =
+                    "Copy only the keys that match this glob pattern and that the target lacks."
+                            + " The target may be in use. Write any byte as \\xNN.")
+    private @Nullable String pattern;
+
+    @Option(
+            names = "--overwrite",
+            description = "With --match: also copy the matching keys that the target has.")
+    private boolean overwrite;
+
+    @Option(
+            names = "--compare",
+            description = "With --match: copy nothing, and list the matching keys that differ.")
+    private boolean compare;
 
     @Option(
             names = "--follow",
@@ -215,6 +234,18 @@ public final class MigrateCommand implements Callable<Integer> {
         if (pause != null && (noPause || pause.toSeconds() < 1)) {
             throw CommandFailure.usage("--pause must be at least 1s, and excludes --no-pause");
         }
+        if (pattern == null ? overwrite || compare : overwrite && compare) {
+            throw CommandFailure.usage(
+                    "--overwrite and --compare need --match, and exclude each other");
+        }
+        if (pattern != null && replace) {
+            throw CommandFailure.usage(
+                    "--match excludes --replace, which empties the target; --overwrite replaces only the matching keys");
+        }
+        if (pattern != null && (follow || isFile())) {
+            throw CommandFailure.usage(
+                    "--match needs an idle server as the source, not a file or --follow");
+        }
         if (follow && isFile()) {
             throw CommandFailure.usage("--follow needs a server as the source, not a file");
         }
@@ -233,6 +264,8 @@ public final class MigrateCommand implements Callable<Integer> {
             Duration time = noPause ? null : Objects.requireNonNullElse(pause, Duration.ofHours(1));
             var options = new Cutover.Options(time, failoverDisabled, acceptedRefusals);
             new Follower(migration, from, request, options).run();
+        } else if (pattern != null) {
+            new ScanCopy(migration, from).run(new Match(pattern, overwrite, compare));
         } else {
             new ScanCopy(migration, from).run();
         }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,9 @@ final class Migration implements AutoCloseable {
 
     private final Inventory to;
     private @Nullable Deployment openedSource;
-    private volatile boolean hasWritten;
+
+    /** What an early end leaves behind, or null before the first write. */
+    private volatile @Nullable String remains;
 
     Migration(
             Login target,
@@ -48,9 +51,7 @@ final class Migration implements AutoCloseable {
 
     /** Says what an early end leaves behind. May be called by any thread. */
     String state() {
-        return hasWritten
-                ? "the target is incomplete; repeat the command with --replace"
-                : "the target is unchanged";
+        return Objects.requireNonNullElse(remains, "the target is unchanged");
     }
 
     void run(Work work) {
@@ -59,11 +60,12 @@ final class Migration implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (Outage | Refusal | CommandFailure e) {
-            if (e instanceof CommandFailure && !hasWritten) {
+            if (e instanceof CommandFailure && remains == null) {
                 throw e;
             }
             CommandFailure failure =
-                    CommandFailure.unusable(e.getMessage() + (hasWritten ? "; " + state() : ""));
+                    CommandFailure.unusable(
+                            e.getMessage() + (remains == null ? "" : "; " + remains));
             failure.initCause(e);
             throw failure;
         } finally {
@@ -144,10 +146,16 @@ final class Migration implements AutoCloseable {
 
     /** Empties the target and these buckets if it has data. */
     void beginWriting(boolean isOccupied, List<byte[]> buckets) {
-        hasWritten = true;
+        remains = "the target is incomplete; repeat the command with --replace";
         if (isOccupied) {
             progress.repeat(() -> empty(buckets));
         }
+    }
+
+    void beginMerging() {
+        remains =
+                "some keys may not be copied yet; delete any keys %s* in the target, and repeat the command"
+                        .formatted(KeyMerger.PREFIX);
     }
 
     private void empty(List<byte[]> buckets) {

@@ -76,10 +76,14 @@ final class Report {
     private long problemCount;
     long copiedKeys;
     long verifiedKeys;
+    long keptKeys;
     long copiedEntries;
     long verifiedEntries;
     long clockShiftMillis;
     @Nullable Following following;
+
+    /** Whether only the keys of a {@link Match} are copied. */
+    boolean isPartial;
 
     Report(ProgressReporter progress) {
         this.progress = progress;
@@ -113,8 +117,8 @@ final class Report {
             add(
                     Kind.NOT_IDLE,
                     Subject.SOURCE,
-                    "it ran write commands meanwhile (%s); stop its writers, and repeat the command with --replace"
-                            .formatted(calls));
+                    "it ran write commands meanwhile (%s); stop its writers, and repeat the command%s"
+                            .formatted(calls, isPartial ? "" : " with --replace"));
         }
     }
 
@@ -166,6 +170,12 @@ final class Report {
     }
 
     private String verdict() {
+        if (isPartial) {
+            return (keptKeys == 0
+                            ? ""
+                            : "kept " + count(keptKeys, "existing key; ", "existing keys; "))
+                    + count(problemCount, "problem", "problems");
+        }
         if (!hasProblems()) {
             return "no differences";
         }
@@ -196,6 +206,9 @@ final class Report {
             json.writeBooleanProperty("complete", !hasProblems());
             json.writeNumberProperty("copiedKeys", copiedKeys);
             json.writeNumberProperty("verifiedKeys", verifiedKeys);
+            if (isPartial) {
+                json.writeNumberProperty("keptKeys", keptKeys);
+            }
             json.writeNumberProperty("copiedBucketEntries", copiedEntries);
             json.writeNumberProperty("verifiedBucketEntries", verifiedEntries);
             json.writeNumberProperty("clockShiftMillis", clockShiftMillis);

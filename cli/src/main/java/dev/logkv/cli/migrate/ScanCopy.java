@@ -14,7 +14,10 @@ import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** A migration from an idle server, whose keys are scanned: once to copy, and once to verify. */
+/**
+ * A migration from an idle server, whose keys are scanned: once to copy, and once to verify. With a
+ * {@link Match}, one scan does both.
+ */
 final class ScanCopy {
     private final Migration migration;
     private final Deployment source;
@@ -24,6 +27,8 @@ final class ScanCopy {
     private final Inventory to;
     private final ProgressReporter progress;
     private final Report report;
+    private final SourceWrites writes;
+    private final SourceLosses losses;
 
     ScanCopy(Migration migration, Login login) {
         this.migration = migration;
@@ -35,12 +40,12 @@ final class ScanCopy {
         progress = migration.progress;
         report = migration.report;
         progress.measure(source::receivedBytes);
+        writes = new SourceWrites(source);
+        losses = new SourceLosses(from);
     }
 
     /** Failures before the first write are not retried: they are probably mistakes. */
     void run() {
-        var writes = new SourceWrites(source);
-        var losses = new SourceLosses(from);
         long keyCount = databases.sourceKeyCount(from);
         boolean hasBuckets = databases.isAll() && from.isLogKV();
         List<byte[]> buckets = hasBuckets ? from.buckets() : List.of();
@@ -67,7 +72,7 @@ final class ScanCopy {
 
         progress.begin("copying", keyCount);
         report.copiedKeys =
-                eachDatabase(index -> keys(index).forEach(new KeyWriter(copy, index)::write));
+                eachDatabase(index -> keys(index).forEach(null, new KeyWriter(copy, index)::write));
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
         report.copiedEntries =
                 eachBucket(
@@ -81,6 +86,28 @@ final class ScanCopy {
                 eachBucket(
                         this::allBuckets,
                         bucket -> new BucketCopier(source, copy, bucket).verify());
+        checkSource(link);
+    }
+
+    /** Copies or compares only some keys. The target may have any others, and may be in use. */
+    void run(Match match) {
+        report.isPartial = true;
+        var link = new MasterLink(source, progress, report);
+        Destination copy = migration.destination(source);
+        if (!match.onlyCompares()) {
+            migration.beginMerging();
+        }
+        progress.begin(match.onlyCompares() ? "comparing" : "copying", ProgressBar.UNKNOWN);
+        IntToLongFunction merge =
+                index ->
+                        keys(index).forEach(match.glob(), new KeyMerger(copy, index, match)::merge);
+        if (eachDatabase(merge) == 0) {
+            report.add(Kind.NOT_COPIED, Subject.SOURCE, "none of its keys matches the pattern");
+        }
+        checkSource(link);
+    }
+
+    private void checkSource(MasterLink link) {
         link.check(migration.timeout);
         report.addWrites(progress.retry(writes::since));
         progress.retry(losses::since)
@@ -139,7 +166,7 @@ final class ScanCopy {
         ScannedKeys keys = keys(database);
         ToLongFunction<List<KeyState>> verifier =
                 batch -> KeyVerifier.verify(copy, database, batch).size();
-        long equal = keys.forEach(verifier);
+        long equal = keys.forEach(null, verifier);
         long expiring =
                 progress.retry(
                         () ->
@@ -148,7 +175,7 @@ final class ScanCopy {
         long expected = progress.retry(from::keyCount);
         long actual = progress.retry(to::keyCount);
         if (expected != actual || expiring > 0 || report.hasProblems()) {
-            new KeyScan(target, progress)
+            new KeyScan(target, null, progress)
                     .run(names -> verifier.applyAsLong(keys.absentAmong(names)));
         }
         if (Math.abs(expected - actual) > expiring + report.problemCount()) {
@@ -163,7 +190,7 @@ final class ScanCopy {
 
     private long eachDatabase(IntToLongFunction work) {
         long sum = 0;
-        for (int index : progress.retry(() -> databases.of(from, to))) {
+        for (int index : progress.retry(() -> databases.of(from, report.isPartial ? from : to))) {
             source.select(index);
             target.select(databases.inTarget(index));
             if (progress.retry(() -> bothHave(index))) {

@@ -50,10 +50,11 @@ final class ScannedKeys {
     /**
      * Visits small keys in batches, and large ones singly, so that a retry repeats little.
      *
+     * @param pattern selects the keys; null for all
      * @return the sum of the visitor's results
      */
-    long forEach(ToLongFunction<List<KeyState>> visitor) {
-        return new KeyScan(source, progress).run(names -> visit(types(names), visitor));
+    long forEach(byte @Nullable [] pattern, ToLongFunction<List<KeyState>> visitor) {
+        return new KeyScan(source, pattern, progress).run(names -> visit(types(names), visitor));
     }
 
     /** Returns those of some keys that the source lacks. */

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> members) {
 
-    private static final int SLOTS = 16_384;
+    static final int SLOTS = 16_384;
 
     /** Of CRC-16/XMODEM, by which Redis Cluster hashes keys. */
     private static final int POLYNOMIAL = 0x1021;
