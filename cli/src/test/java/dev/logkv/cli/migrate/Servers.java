@@ -89,8 +89,13 @@ final class Servers implements AfterEachCallback {
 
     /** Starts the {@code redis-server} on the path, or the program that a property names. */
     Server redis(Path directory, String... options) throws Exception {
+        return program(redisProgram(), directory, options);
+    }
+
+    /** Starts a Redis or Valkey by the name of its program. */
+    Server program(String name, Path directory, String... options) throws Exception {
         int port = Ports.free();
-        var command = new ArrayList<>(List.of(redisProgram()));
+        var command = new ArrayList<>(List.of(name));
         command.addAll(List.of("--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
         command.addAll(List.of("--dir", Files.createTempDirectory(directory, "redis").toString()));
         command.addAll(List.of(options));
