@@ -111,6 +111,14 @@ class TasksTest {
             move-from-redis.md#3-switch-the-application
             $ redis-cli -p 7001 get order:2
             "paid"
+            $ redis-cli -p 7001 set order:3 open
+            OK
+            $ redis-server --bind 127.0.0.1 --port 6390 >redis.log &
+            $ redis-cli -p 6390 info persistence | grep ^loading:
+            loading:0
+            move-back-to-redis.md#copy-the-data
+            $ redis-cli -p 6390 get order:3
+            "open"
             """;
 
     @Test
