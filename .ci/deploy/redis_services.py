@@ -65,7 +65,10 @@ def service_without_a_password_runs_bullmq() -> None:
         redis("flushall")
         run("node", "scenarios.js", scenario, cwd="bullmq", env=os.environ | {"PORT": "6379"})
     expect("logkv_", run("curl", "--fail", "http://127.0.0.1:9121/metrics"))
-    refused("403", "curl", "--fail", "http://127.0.0.1:9121/status.json")
+    expect("ok", run("curl", "--fail", "http://127.0.0.1:9121/health"))
+    for page in ("", "status.json", "health/../status.json"):
+        for login in ([], ["--user", "default:any"]):
+            refused("403", "curl", "--fail", "--path-as-is", *login, f"http://127.0.0.1:9121/{page}")
     stop(server, signal.SIGKILL)
     server = up("photos")
     expect("WARNING clients need no password", log("photos"))

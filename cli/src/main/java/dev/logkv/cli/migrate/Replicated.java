@@ -59,6 +59,13 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
         return (int) RespInput.number(':', ":" + keyword(word(index)));
     }
 
+    /** Returns the time that an {@code XCLAIM} gives to its entry, and otherwise 0. */
+    long deliveryMillis() {
+        return name.equals("XCLAIM") && wordCount > 7 && keyword(word(6)).equals("TIME")
+                ? RespInput.number(':', ":" + keyword(word(7)))
+                : 0;
+    }
+
     /** Returns whether it writes to a database that an argument names. */
     boolean namesDatabase() {
         return writtenDatabase(-1) >= 0;

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -30,10 +30,10 @@ public final class SavedData {
 
     private final Destination target;
     private final Writes writes;
-    private final LongConsumer clock;
+    private final AtomicLong clock;
     private long commands;
 
-    private SavedData(Migration migration, LongConsumer clock) {
+    private SavedData(Migration migration, AtomicLong clock) {
         this.clock = clock;
         target = migration.destination(null);
         writes =
@@ -48,15 +48,11 @@ public final class SavedData {
     /**
      * Loads all files, or throws. Returns a summary.
      *
-     * @param clock sets the server's clock, in epoch milliseconds. That must otherwise stand still:
-     *     a deadline that has passed by now may be extended by a later command
+     * @param clock the server's clock, in epoch milliseconds. That must otherwise stand still: a
+     *     deadline that has passed by now may be extended by a later command
      */
     public static String load(
-            List<Path> files,
-            Endpoint server,
-            String password,
-            LongConsumer clock,
-            Streams streams) {
+            List<Path> files, Endpoint server, String password, AtomicLong clock, Streams streams) {
         var all = new Databases(null, null, List.of());
         var login = new Login(server, password);
         try (var migration =
@@ -114,7 +110,7 @@ public final class SavedData {
                 if (part instanceof RdbFile.Property(String name, String seconds)
                         && name.equals("ctime")
                         && seconds.matches("\\d{1,12}")) {
-                    clock.accept((Long.parseLong(seconds) - 1) * 1000);
+                    clock.set((Long.parseLong(seconds) - 1) * 1000);
                 }
             }
             return Math.min(snapshot.position() + Long.BYTES, content.byteSize()); // its checksum
@@ -160,14 +156,16 @@ public final class SavedData {
                 command.isComplete()
                         ? 0
                         : Math.max(command.requestBytes(), ElementLimit.BYTES_MAX + 1));
-        switch (command.name()) {
-            case "MULTI", "EXEC" -> {} // the server has no other client
-            default -> {
-                List<byte[]> words = command.words();
-                writes.add(command.request(words.get(Math.min(1, words.size() - 1))));
-                commands++;
-                target.progress.advance(0);
-            }
+        if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
+            return; // the server has no other client
         }
+        // A delivery cannot be in the future. Redis's clock had reached its time, too.
+        if (command.deliveryMillis() > clock.get()) {
+            writes.flush();
+            clock.set(command.deliveryMillis());
+        }
+        writes.add(command.request(command.word(Math.min(1, command.wordCount() - 1))));
+        commands++;
+        target.progress.advance(0);
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.config.RedisSettings;
+import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.migrate.SavedData;
 import dev.logkv.server.LogKVServer;
@@ -125,15 +126,18 @@ final class RedisImport {
                         .password(password)
                         .clock(() -> Instant.ofEpochMilli(millis.get()))
                         .build();
+        OneLineLoggers.setMuted(true); // the scratch server would report its clock
         try (LogKV db = LogKV.open(directory, options.storeOptions().build());
                 LogKVServer server = LogKVServer.start(db, options)) {
             var address =
                     new Endpoint(
                             server.address().getAddress().getHostAddress(),
                             server.address().getPort());
-            String summary = SavedData.load(files, address, password, millis::set, streams);
+            String summary = SavedData.load(files, address, password, millis, streams);
             db.sync();
             return summary;
+        } finally {
+            OneLineLoggers.setMuted(false);
         }
     }
 

@@ -145,7 +145,7 @@ class ConfigurationTest {
             textBlock =
                     """
             prot 1                    | did you mean 'port'?
-            maxclients 1              | did you mean 'max-clients'?
+            maxclients 1              | use 'max-clients'
             LOGKV_PORT=1              | did you mean 'port'?
             requirepass hunter2       | use 'password'
             hunter2                   | unknown setting

@@ -151,6 +151,21 @@ class ServerSettingsTest {
     }
 
     @Test
+    void bind_withoutAPassword_needsTheOption_whichDoesNotOpenTheRaftPort() throws IOException {
+        String open = "--allow-no-password";
+        String acl = "--acl-file=" + aclFile("user default on nopass");
+        fails(() -> settings("--bind=0.0.0.0"), ExitCodes.USAGE, open);
+        assertThatThrownBy(() -> settings("--bind=0.0.0.0", acl)).hasMessageContaining(open);
+
+        assertThat(settings("--bind=0.0.0.0", open).protection()).isEqualTo("no TLS, no password");
+        assertThat(settings("--bind=0.0.0.0", open, acl).protection()).contains("ACL file");
+        fails(
+                () -> settings("--bind=0.0.0.0", open, "--cluster-init", "--advertise=a"),
+                ExitCodes.USAGE,
+                "--cluster-tls-cert");
+    }
+
+    @Test
     void aclFile_isChecked_andCountsAsAuthentication() throws IOException {
         String hashed = aclFile("user a on #" + "0".repeat(64));
         assertThat(settings("--bind", "0.0.0.0", "--acl-file", hashed).protection())

@@ -1,0 +1,132 @@
+package dev.logkv.cli.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.PathConverter;
+import dev.logkv.cli.serve.ServeCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Tests what becomes of the arguments and files of {@code redis-server}. */
+class RedisSettingsTest {
+    private static final CommandLine SERVE = new CommandLine(ServeCommand.class);
+
+    static {
+        PathConverter.register(SERVE, name -> name);
+    }
+
+    @TempDir Path temp;
+
+    private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--port 7000                                     | port 7000",
+                "--appendfsync ALWAYS                            | sync yes",
+                "--appendfsync always --appendfsync no           | # sync: no",
+                "--maxclients 9                                  | max-clients 9",
+                "--lua-time-limit 9000                           | script-time 9000ms",
+                "--lua-time-limit 100                            | # script-time: 5s",
+                "--maxmemory 1gb --maxmemory-policy volatile-lfu | max-disk 2048M",
+                "--maxmemory 1gb --maxmemory-policy volatile-lfu | maxmemory-policy volatile-lru",
+                "--maxmemory 9 --maxmemory-policy allkeys-lru    | max-disk 32M",
+                "--maxmemory 1gb --maxmemory-policy noeviction   | # max-disk: no bound",
+                "--maxmemory 0 --maxmemory-policy allkeys-lru    | # maxmemory-policy: noeviction",
+                "--maxmemory 1g --max-disk 9G                    | max-disk 9G",
+                "--protected-mode no                             | # allow-no-password: no",
+                "--cluster-enabled no --tls-port 0               | scripts yes",
+                "--scripts no                                    | scripts no"
+            })
+    void argument_givesItsSetting(String arguments, String line) throws IOException {
+        assertThat(apply(Map.of(), arguments.split(" ")).report().lines())
+                .anyMatch(each -> each.startsWith(line));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--user default on >hunter2   | acl-file",
+                "--rename-command FLUSHALL x  | acl-file",
+                "--tls-port 6380              | tls-cert",
+                "--replicaof master 6379      | cluster-peers",
+                "--cluster-enabled yes        | cluster-peers",
+                "--min-replicas-to-write 1    | majority",
+                "--appendfsync alway          | sync yes",
+                "--loadmodule search.so       | no modules",
+                "--databases 17               | 16 databases",
+                "--port 0                     | listens on TCP",
+                "--requirepass                | exactly one value",
+                "--requirepass my hunter2     | exactly one value",
+                "--requirepass=hunter2        | a name, a space and a value",
+                "--requirepas hunter2         | unknown setting",
+                "--aclfile                    | needs a value",
+                "--maxmemory lots             | not a size",
+                "missing.conf                 | there is no file"
+            })
+    void unsupportedArgument_isRefusedWithItsReplacement(String arguments, String advice) {
+        assertThatThrownBy(() -> apply(Map.of(), arguments.split(" +")))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(advice)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void file_asEditorsSaveIt_isOverriddenByArguments_andOverridesVariables() throws IOException {
+        Path secret = Files.writeString(temp.resolve("secret.conf"), "requirepass \"\\x41 ü#\"");
+        Path file =
+                Files.writeString(
+                        temp.resolve("redis.conf"),
+                        "\ufeff# Redis\r\nport 1\r\n\tBIND 127.0.0.1\r\nprotected-mode yes\r\ninclude '%s'\r\nsave \"\"\r\nhz 10\r\ntimeout 60\r\n"
+                                .formatted(secret));
+
+        Configuration configuration =
+                apply(
+                        Map.of(
+                                "LOGKV_BIND", "0.0.0.0",
+                                "LOGKV_ALLOW_NO_PASSWORD", "yes",
+                                "LOGKV_SCRIPTS", "no"),
+                        file.toString(),
+                        "--port 2");
+
+        assertThat(configuration.password()).isEqualTo("A ü#");
+        assertThat(configuration.report().lines())
+                .map(line -> line.replaceFirst(" +#.*", ""))
+                .contains("port 2", "bind 127.0.0.1", "allow-no-password no", "scripts no");
+        RedisSettings redis = Objects.requireNonNull(configuration.redis());
+        assertThat(redis.parameters()).isEqualTo(Map.of("timeout", "60"));
+        assertThat(String.join("\n", redis.notes())).contains("a restart keeps all data", ": hz");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    @Test
+    void password_mayBeginWithHyphens_andAnEmptyOneIsNone() throws IOException {
+        assertThat(apply(Map.of(), "--requirepass", "--x", "--hz", "1").password())
+                .isEqualTo("--x");
+        assertThat(apply(Map.of(), "--requirepass", "").password()).isNull();
+    }
+
+    private Configuration apply(Map<String, String> environment, String... arguments)
+            throws IOException {
+        SERVE.parseArgs();
+        Streams streams = Streams.of(InputStream.nullInputStream(), messages, messages);
+        return Configuration.apply(SERVE, null, List.of(arguments), environment, streams);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.logkv.cli.serve;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.LogKV;
+import dev.logkv.cli.config.Configuration;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.Reply;
+import dev.logkv.server.ServerOptions;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Tests the first start on the files of a Redis. */
+class RedisImportTest {
+    private static final Path SNAPSHOT =
+            Path.of(
+                    System.getProperty("logkv.root"),
+                    "server/src/test/resources/golden/rdb/redis-6.2.rdb");
+
+    @TempDir Path volume;
+
+    private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
+
+    @Test
+    void appendOnlyFile_isReplayedWithoutExpiry_upToItsLastCompleteTransaction()
+            throws IOException {
+        Path parts = Files.createDirectory(volume.resolve("appendonlydir"));
+        Files.writeString(
+                parts.resolve("appendonly.aof.manifest"),
+                "file old seq 1 type h\nfile b.aof seq 2 type b\nfile i.aof seq 2 type i startoffset 0\n");
+        Files.writeString(parts.resolve("b.aof"), log("SET renewed 1 PXAT 1000000", "SET gone 1"));
+        Files.writeString(
+                parts.resolve("i.aof"),
+                "#TS:1\r\n"
+                        + log("PERSIST renewed", "PEXPIREAT gone 1000000")
+                        + log("MULTI", "SELECT 1", "SET other 1", "SELECT 0", "SET done 1", "EXEC")
+                        + log("MULTI", "SET half 1")
+                        + "*1\r\n$4\r\nEX");
+        Files.setLastModifiedTime(
+                Files.copy(SNAPSHOT, volume.resolve("dump.rdb")), FileTime.fromMillis(1000));
+        Files.createDirectories(volume.resolve("store.loading/left by a kill"));
+
+        assertThat(start()).isTrue();
+
+        assertThat(existing("renewed", "gone", "other", "done", "half"))
+                .containsExactly("renewed", "done");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("i.aof ends within");
+        assertThat(volume.resolve("store.loading")).doesNotExist();
+    }
+
+    @Test
+    void fileOfRedis6_isLoadedOnce_andMustNotChangeAfterwards() throws IOException {
+        Path file = Files.copy(SNAPSHOT, volume.resolve("appendonly.aof"));
+        Files.writeString(file, log("SELECT 0", "SET later 1"), APPEND);
+
+        assertThat(start("--appendonly", "yes")).isTrue();
+        assertThat(start("--appendonly", "yes")).isTrue();
+        Files.writeString(file, log("SET again 1"), APPEND);
+
+        assertThatThrownBy(this::start).hasMessageContaining("Redis has written");
+        assertThat(existing("later", "again", "list")).containsExactly("later", "list");
+    }
+
+    @Test
+    void filesThatCannotBeLoaded_leaveNoStore() throws IOException {
+        assertThat(start()).isFalse();
+        Path snapshot = Files.write(volume.resolve("6379.rdb"), new byte[] {'R', 'E', 'D'});
+        assertThatThrownBy(this::start).hasMessageContaining("--dbfilename");
+        assertThatThrownBy(() -> start("--dbfilename", "6379.rdb"))
+                .hasMessageContaining("cannot read " + snapshot);
+        Path file = Files.writeString(volume.resolve("appendonly.aof"), log("JSON.SET k . 1"));
+        assertThatThrownBy(this::start).hasMessageContaining("JSON.SET");
+        Files.writeString(file, log("SET a 1") + "noise\r\n" + log("SET b 1"));
+        assertThatThrownBy(this::start).hasMessageContaining("corrupt after 1 command");
+
+        assertThat(volume.resolve("store")).doesNotExist();
+        assertThat(volume.resolve("store.loading")).doesNotExist();
+    }
+
+    private boolean start(String... arguments) throws IOException {
+        var all = new ArrayList<>(List.of("--dir", volume.toString()));
+        all.addAll(List.of(arguments));
+        var command = new CommandLine(ServeCommand.class);
+        command.parseArgs();
+        Streams streams = Streams.of(InputStream.nullInputStream(), messages, messages);
+        Configuration configuration = Configuration.apply(command, null, all, Map.of(), streams);
+        return new RedisImport(
+                        volume.resolve("store"), Objects.requireNonNull(configuration.redis()))
+                .run(ServerOptions.builder(), streams);
+    }
+
+    private List<String> existing(String... keys) {
+        try (LogKV db = LogKV.open(volume.resolve("store"));
+                var server = LogKVServer.start(db, ServerOptions.builder().port(0).build())) {
+            return Stream.of(keys)
+                    .filter(key -> server.execute("EXISTS", key).equals(new Reply.Int(1)))
+                    .toList();
+        }
+    }
+
+    private static String log(String... commands) {
+        var text = new StringBuilder();
+        for (String command : commands) {
+            List<String> words = List.of(command.split(" "));
+            text.append('*').append(words.size()).append("\r\n");
+            words.forEach(word -> text.append("$" + word.length() + "\r\n" + word + "\r\n"));
+        }
+        return text.toString();
+    }
+}
