@@ -86,6 +86,16 @@ public final class Benchmarks {
             lines.add("  " + family.name() + ": " + String.join(", ", family.workloads()));
         }
         lines.add(
+                """
+
+                Fills run to completion; the report marks a workload that --seconds has ended with *. seek+50
+                scans 50 entries, readrandom-2 has two threads, and batch-100 fills in atomic batches. YCSB has a
+                Zipf constant of 0.99: A has 50 %% updates, B 5 %% and C none; D inserts and reads the latest keys,
+                E inserts and scans up to 100 entries, and F reads, modifies and writes. The engine "limit" is the
+                hardware's baseline, an array in a mapped file. LogKV reclaims an empty log only after a minute,
+                so pass --rest 65 for its settled space. With eight threads, MVStore can fail the check of the
+                transactions' counters.""");
+        lines.add(
                 "\nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
         lines.add(
                 "\nExit codes: 0 success; 1 an engine returned a wrong result, failed or timed out; 2 invalid arguments or too little disk space.");

@@ -42,7 +42,9 @@ record Preset(String name, String description, Map<String, String> defaults) {
     static final Preset COMPARE =
             of(
                     "compare",
-                    "This checkout beside other builds: compare COMMIT... [OPTIONS]. Takes minutes.",
+                    "This checkout beside other builds: compare COMMIT... [OPTIONS]. Takes minutes."
+                            + " Costs end with their workload, so a build that defers compaction"
+                            + " looks cheaper in overwrite than in sustained.",
                     "--engines logkv --rounds 2 --operations 2000000 --warm-up 1 --sustained 15"
                             + " --rest 0 --compacted true --costs true --workloads "
                             + "fillrandom,readrandom,readseq,seek+50,overwrite,ycsb-a,ycsb-b,sustained");
@@ -64,12 +66,14 @@ record Preset(String name, String description, Map<String, String> defaults) {
                                     + " --warm-up 1 --seconds 1"),
                     of(
                             "copies",
-                            "Checkpoints, backups and a read-only second process during writes.",
+                            "Checkpoints, backups and a read-only second process during writes."
+                                    + " LMDB's copy is not durable when it returns.",
                             "--workloads copies --engines logkv,rocksdb,lmdb --entries 2000000"
                                     + " --puts-per-second 50000"),
                     of(
                             "load",
-                            "Bulk loads of an empty store, sorted and in random order.",
+                            "Bulk loads of an empty store, sorted and in random order."
+                                    + " RocksDB writes its files on one thread, and LogKV on several.",
                             "--workloads load-sorted,load-random,load-puts"
                                     + " --engines logkv,rocksdb,lmdb --entries 20000000"
                                     + " --rounds 3 --heap 1g"),

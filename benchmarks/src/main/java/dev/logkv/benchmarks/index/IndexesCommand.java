@@ -25,6 +25,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "indexes",
         description = "A typed bucket with two indexes, beside hand-written upkeep and SQLite.",
+        footer =
+                """
+
+                One thread inserts trades with a unique index on a reference and another on the price, changes
+                prices, reads through both indexes, and counts by price. Each write is its own commit, except
+                in insert-in-thousands. A cold row has the first operations of its kind, and a warm row follows
+                a warm-up of three times its length. The tables must return the same records.
+
+                Tables:
+                  typed   a typed bucket, with default options
+                  manual  three buckets of bytes, with the least upkeep that is correct under concurrent writers
+                  sqlite  JDBC with prepared statements, in WAL mode with synchronous=NORMAL, which like LogKV's
+                          default does not fsync a commit; its cache and mapping hold the whole database""",
         showDefaultValues = true,
         sortOptions = false)
 public final class IndexesCommand implements Callable<Integer> {

@@ -14,9 +14,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** What the latency benchmarks share: their options, the client's warm-up, and their periods. */
+@Command(
+        footer =
+                """
+
+                Half of the requests are SET, and half GET. Each latency counts from the time at which the request
+                was due, also if it is redirected. The load begins as soon as new, empty processes are ready. A
+                single server and Redis fsync once a second, and Redis rewrites its append-only file as usual. The
+                client first warms up in its own process. Each GET must return that key's value, and a cluster's
+                replicas must end with equal digests.""")
 final class Pacing {
 
     static final String LATER = "later";

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
@@ -17,6 +18,16 @@ import picocli.CommandLine.Option;
  * suspended. A server is also suspended between its runs, so its background work competes with a
  * later run and counts as that run's CPU time. The means thus say more than a single test.
  */
+@Command(
+        footer =
+                """
+
+                Each server is loaded with the strings and a leaderboard that the tests need. The data stays
+                between rounds, so the hash and the sets grow. Only the server that is being measured runs. Its
+                CPU time covers all threads, and background work counts for the test during which it runs, so
+                read the geometric means first. Redis and Valkey do not rewrite their append-only file, whereas
+                LogKV flushes and compacts as usual. After each run, the collection's size and a sample of
+                values are checked.""")
 final class Rates extends ServerPart {
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);

@@ -31,8 +31,32 @@ import picocli.CommandLine.Spec;
         customSynopsis =
                 "benchmarks/run.sh speed [COMMIT | DIRECTORY] [--seed-loss get|put|set] [OPTIONS]",
         footer =
-                "\nExit codes: 0 no loss was found; 1 a loss, a wrong result or a failed process;"
-                        + " 2 invalid arguments or a failed build.",
+                """
+
+                Workloads:
+                  put        a fill of 500,000 entries in random order, and overwrites; turns wait for compactions
+                  get, scan  random gets, or seeks that read 50 entries, in four runs and a memtable
+                  ycsb       YCSB E on that store, with two more runs
+                  set, mix   a server with a heap of 64 MiB: pipelined SET, or 16 commands on all types
+                  cluster    pipelined SET and GET on three nodes with one shard
+
+                The figures cover all threads of the store's processes, and not the server's clients. Bytes
+                written are the store's own count, because the kernel charges a small write with its whole
+                folio. Where timing decides whether a compaction is included, only the logs count, or the
+                figure is not judged. "Cold" begins with the process. "Warm" follows a warm-up and omits the
+                JIT compiler's time; a cluster is only partly warm by then.
+
+                A pair is a new process of each build, and the two take short turns. Each workload gets two
+                pairs, and more while it is in doubt. "Noise" is the ratio's 95 %% confidence interval.
+
+                Verdicts:
+                  LOSS, gain  the costs differ by more than 5 %%, at a confidence of 99.9 %%
+                  ok          a loss of 15 %% is ruled out
+                  suspect     a loss of 15 %% is ruled out, but the ratio is above 1.05
+                  TOO NOISY   the time ended first; the gate fails if the ratio is above 1.10
+
+                Exit codes: 0 no loss was found; 1 a loss, a wrong result or a failed process; 2 invalid
+                arguments or a failed build.""",
         showDefaultValues = true,
         sortOptions = false)
 public final class SpeedCommand implements Callable<Integer> {
