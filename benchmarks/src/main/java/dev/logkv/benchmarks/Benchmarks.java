@@ -39,6 +39,7 @@ public final class Benchmarks {
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
         root.addSubcommand(new SpeedCommand());
         root.addSubcommand(new IndexesCommand());
+        root.addSubcommand(new JdksCommand());
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());

@@ -151,6 +151,8 @@ class BenchmarksTest {
         "server queues --servers none, 2, unknown server none",
         "cluster rates --in-flight 9999 --connections 1, 2, --in-flight is 9",
         "cluster costs --shards 49, 2, --shards is 49",
+        "cluster start --attempts 0, 2, --attempts is 0",
+        "jdks --rounds 0, 2, --rounds is 0",
         "server large --keys 0, 2, --keys is 0"
     })
     void arguments_thatRunNothing_giveAMessageAndAnExitCode(String line, int exit, String message) {

@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.record;
 
 import static dev.logkv.benchmarks.record.Requirement.ETCD;
+import static dev.logkv.benchmarks.record.Requirement.JAVA_21;
 import static dev.logkv.benchmarks.record.Requirement.KVROCKS;
 import static dev.logkv.benchmarks.record.Requirement.LAUNCHER;
 import static dev.logkv.benchmarks.record.Requirement.MEMORY_LIMIT;
@@ -14,24 +15,24 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely and the whole takes under an hour and a half.
+ * filled completely and the whole takes at most 80 minutes, unless rounds are repeated.
  */
 final class Parts {
 
     private static final String SUITE_TRIAL =
             "--entries 2000 --operations 2000 --rounds 1 --warm-up 0 --seconds 0.2 --rest 0";
 
-    private static final String RATES_TRIAL = "--keys 1000 --rounds 1 --warm-up-rounds 0";
+    private static final String RATES_TRIAL = "--keys 1000 --rounds 1 --warm-up-rounds 1";
 
     private static final String LATENCY_TRIAL =
-            "--rate 200 --seconds 2 --window 1 --rounds 1 --warm-up 0.5";
+            "--rate 200 --seconds 2 --window 1 --rounds 1 --warm-up 0.5 --attempts 2";
 
     static final List<Part> ALL =
             List.of(
                     new Part(
                             "headline",
                             "Headline results",
-                            575,
+                            640,
                             List.of(),
                             "headline --engines logkv,rocksdb,lmdb,chronicle --seconds 10",
                             SUITE_TRIAL,
@@ -43,22 +44,22 @@ final class Parts {
                     new Part(
                             "classic",
                             "Classic workloads",
-                            330,
+                            260,
                             List.of(),
-                            "--engines logkv,rocksdb,lmdb --entries 2000000 --warm-up 1 --seconds 3 --rest 5"
+                            "--engines logkv,rocksdb,lmdb --entries 1000000 --warm-up 1 --seconds 2 --rest 5"
                                     + " --workloads fillseq,readrandom-2,readmissing,readreverse,seek+50,"
                                     + "overwrite,cost after overwrite,ycsb,batches,deleterandom,"
                                     + "scan-deleted,reopen,memory",
                             SUITE_TRIAL,
                             """
-                            The other workloads of db_bench, and YCSB with two threads and
-                            Zipf-distributed keys. `scan-deleted` is the first scan after
-                            99.9% of the keys were deleted. Opening includes the first get, in
+                            The other workloads of db_bench on a million entries, and YCSB with two
+                            threads and Zipf-distributed keys. `scan-deleted` is the first scan
+                            after 99.9% of the keys were deleted. Opening includes the first get, in
                             a new JVM. Resident memory excludes the page cache."""),
                     new Part(
                             "java",
                             "Stores written in Java",
-                            50,
+                            40,
                             List.of(),
                             "--engines logkv,mvstore,mapdb,leveldb --entries 500000 --warm-up 1 --seconds 2"
                                     + " --workloads fillrandom,readrandom,readseq",
@@ -69,12 +70,12 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            390,
+                            165,
                             List.of(),
-                            "compressible",
+                            "compressible --rounds 1",
                             SUITE_TRIAL,
                             """
-                            Three rounds with 800,000 trades as JSON, the same keys without
+                            800,000 trades as JSON, the same keys without
                             values (`index`), and 30,000 documents of 32 trades. The trades
                             are generated unless the command names a file. All stores write
                             their log and do not sync it. After the fill, the store is
@@ -86,35 +87,35 @@ final class Parts {
                     new Part(
                             "values",
                             "Large values",
-                            240,
+                            140,
                             List.of(),
-                            "--engines logkv,rocksdb-blob,lmdb --entries 2000000 --warm-up 1 --seconds 1.5"
-                                    + " --rest 5 --workloads values-1k,4k-fill,4k-read,4k-overwrite,"
+                            "--engines logkv,rocksdb-blob,lmdb --entries 2000000 --warm-up 1 --seconds 1"
+                                    + " --rest 3 --workloads values-1k,4k-fill,4k-read,4k-overwrite,"
                                     + "64k-fill,64k-read,64k-overwrite",
                             SUITE_TRIAL,
                             """
                             500,000 values of 1 KiB, 150,000 of 4 KiB and 10,000 of 64 KiB: a
-                            fill, random gets, and up to ten overwrites per value within 9
+                            fill, random gets, and up to ten overwrites per value within 6
                             seconds. RocksDB uses BlobDB, as its documentation advises for
                             large values. LMDB updates in place and never syncs."""),
                     new Part(
                             "larger",
                             "Larger than memory",
-                            370,
+                            240,
                             List.of(MEMORY_LIMIT),
-                            "--engines logkv,rocksdb --memory-limit 1024 --memory-multiple 3 --seconds 20"
+                            "--engines logkv,rocksdb --memory-limit 1024 --memory-multiple 2 --seconds 6"
                                     + " --workloads larger-fill,larger-get,larger-get-32",
                             SUITE_TRIAL + " --memory-multiple 0.005",
                             """
-                            3 GiB of entries in a process that has 1 GiB of memory, page cache
+                            2 GiB of entries in a process that has 1 GiB of memory, page cache
                             included. The heap and RocksDB's block cache have a quarter of
                             that each."""),
                     new Part(
                             "sustained",
                             "Sustained overwrites",
-                            365,
+                            270,
                             List.of(),
-                            "--engines logkv,rocksdb --sustained 90 --rest 65 --workloads sustained",
+                            "--engines logkv,rocksdb --sustained 45 --rest 65 --workloads sustained",
                             SUITE_TRIAL + " --sustained 1",
                             """
                             Random overwrites of 4 million entries, as fast as each store
@@ -123,7 +124,7 @@ final class Parts {
                     new Part(
                             "transactions",
                             "Transactions",
-                            75,
+                            80,
                             List.of(),
                             "--engines logkv,rocksdb-optimistic,lmdb,mvstore --entries 300000"
                                     + " --operations 2000000 --warm-up 1 --seconds 2 --workloads transactions",
@@ -135,12 +136,12 @@ final class Parts {
                     new Part(
                             "indexes",
                             "Typed buckets with indexes",
-                            200,
+                            100,
                             List.of(),
-                            "indexes --records 400000 --rounds 1",
+                            "indexes --records 150000 --rounds 1",
                             "--records 1000",
                             """
-                            One thread stores 400,000 trades with a unique index and another
+                            One thread stores 150,000 trades with a unique index and another
                             on the price, which ten trades share. `typed` is a typed bucket,
                             `manual` keeps the same indexes by hand, and `sqlite` is SQLite
                             through JDBC. None of them fsyncs a commit. The writes of the
@@ -148,65 +149,81 @@ final class Parts {
                     new Part(
                             "shapes",
                             "Application shapes",
-                            420,
+                            220,
                             List.of(),
-                            "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,500000 --warm-up 2"
-                                    + " --cpu-seconds 2 --workloads shapes",
+                            "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,200000 --warm-up 1"
+                                    + " --cpu-seconds 1 --workloads shapes",
                             SUITE_TRIAL + " --steps 20,100",
                             """
                             A shape is an application's access pattern, written as one
                             repeated step. Its cost should not grow with the number of steps.
                             RocksDB has its options for tombstones."""),
                     new Part(
+                            "java-21",
+                            "Java 21",
+                            85,
+                            List.of(JAVA_21),
+                            "jdks --rounds 3",
+                            "--entries 20000 --rounds 1",
+                            """
+                            The same jar on both JDKs, in alternating JVMs with the serial
+                            collector. Each puts a million entries and compacts them, gets
+                            random keys, and scans 50 entries at a time. The cold figure is its
+                            first pass, and the warm one the least of three more."""),
+                    new Part(
                             "server-rates",
                             "Server: rates",
-                            190,
-                            List.of(LAUNCHER, VALKEY, REDIS_BENCHMARK),
-                            "server mix",
+                            290,
+                            List.of(LAUNCHER, VALKEY, KVROCKS, REDIS_BENCHMARK),
+                            "server mix --servers logkv,valkey,kvrocks --pipelines 1,16 --keys 500000",
                             RATES_TRIAL,
                             """
-                            The mix: 16 commands in turn, on a million strings, a leaderboard
-                            of a million members, and collections that grow. The servers take
-                            turns while the other is suspended, and both fsync once a second.
-                            Background work counts for the test during which it runs, so the
-                            means say more than a single row."""),
+                            The mix: 16 commands in turn, on 500,000 strings, a leaderboard of
+                            as many members, and collections that grow. Pipeline 1 is without
+                            pipelining. Valkey keeps its data in memory. Kvrocks keeps it on
+                            disk, as LogKV does, and omits four commands that would take it
+                            too long. LogKV and Valkey fsync once a second, and Kvrocks does
+                            not sync its log. The servers take turns while the others are
+                            suspended. Background work counts for the test during which it
+                            runs, so the means say more than a single row."""),
                     new Part(
                             "server-latency",
                             "Server: latency",
-                            260,
+                            200,
                             List.of(LAUNCHER, REDIS),
-                            "server latency --seconds 40",
+                            "server latency --seconds 30 --window 5",
                             LATENCY_TRIAL,
                             """
                             A warm client sends `GET` and `SET` at a fixed rate, from the
                             moment that a new, empty server answers. A latency counts from the
                             time at which the request was due, so a pause is charged to every
-                            request that it delays. Both servers fsync once a second."""),
+                            request that it delays. Both servers fsync once a second. The
+                            first period is cold, and the later ones are warm."""),
                     new Part(
                             "server-synced",
                             "Server: synced writes",
-                            55,
+                            50,
                             List.of(LAUNCHER, REDIS, REDIS_BENCHMARK),
-                            "server synced --seconds 1.5 --rounds 5 --warm-up-rounds 2",
+                            "server synced --seconds 1.5 --rounds 3 --warm-up-rounds 2",
                             RATES_TRIAL + " --requests 1600",
                             "SET with an fsync before each reply: `--sync`, and `appendfsync always` for Redis."),
                     new Part(
                             "server-bullmq",
                             "Server: BullMQ",
-                            125,
+                            80,
                             List.of(LAUNCHER, REDIS, NODE, NPM),
-                            "server bullmq --jobs 40000",
+                            "server bullmq --jobs 40000 --rounds 2",
                             "--jobs 100 --warm-up 20 --rounds 1",
                             """
                             One Node.js process adds and runs jobs with priorities, delays and
-                            retries, and then checks every job. Each of three rounds has a new
-                            server."""),
+                            retries, and then checks every job. Each round has a new server, so
+                            its first tenths are only partly warm."""),
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
-                            560,
+                            210,
                             List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
-                            "server beyond-memory --data strings,lz4 --rounds 3 --seconds 2.5 --rest 36",
+                            "server beyond-memory --data strings --rounds 3 --seconds 2 --rest 36",
                             "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
                             """
                             The values take three times each server's 512 MiB of memory, page
@@ -214,34 +231,48 @@ final class Parts {
                             a hot key meanwhile."""),
                     new Part(
                             "server-large",
-                            "Server: more data than memory",
-                            215,
+                            "Server: a large store",
+                            1_260,
                             List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
-                            "server large --keys 12000000 --seconds 5 --rest 30 --restarts 1",
+                            "server large --keys 60000000 --value-bytes 500 --memory-limit 3822"
+                                    + " --load-seconds 3000 --seconds 10 --rest 90 --restarts 1",
                             "--keys 2000 --seconds 0.1 --rest 1 --samples 100 --write-seconds 0.2",
                             """
-                            One pipelined connection loads the keys, and clients without
-                            pipelining then use random ones. The key count and a sample are
-                            verified after each restart."""),
+                            30 GB of values, within the memory that the manual recommends for
+                            them. One pipelined connection loads the keys in scattered order,
+                            and clients without pipelining then use random ones. The key count
+                            and a sample are verified after the load and after each restart."""),
+                    new Part(
+                            "cluster-start",
+                            "Cluster: cold start and handovers, beside etcd",
+                            90,
+                            List.of(LAUNCHER, ETCD),
+                            "cluster start --rounds 1",
+                            "--seconds 0.1 --handovers 3 --attempts 2",
+                            """
+                            One client writes to three new nodes with one shard, and to three
+                            new members of etcd. Each system runs alone. The leadership then
+                            goes round the nodes twice, as in a planned restart, while the
+                            client repeats a refused write after 5 ms. During these handovers,
+                            etcd is reached through its JSON gateway."""),
                     new Part(
                             "cluster-rates",
                             "Cluster: beside etcd",
-                            230,
+                            170,
                             List.of(LAUNCHER, ETCD),
-                            "cluster rates --keys 20000 --seconds 1.5 --warm-up-rounds 7",
+                            "cluster rates --keys 20000 --seconds 1 --warm-up-rounds 6",
                             RATES_TRIAL + " --seconds 0.1",
                             """
                             Three nodes with one shard and three members of etcd take turns,
                             on loopback and one disk. Both fsync on a majority before they
-                            acknowledge a write, and reads are linearizable. Three JVMs on two
-                            cores need the long warm-up. Until then, a single client's writes
-                            are several times slower."""),
+                            acknowledge a write, and reads are linearizable. These figures are
+                            warm, and the part before has the cold ones."""),
                     new Part(
                             "cluster-latency",
                             "Cluster: latency",
-                            250,
+                            150,
                             List.of(LAUNCHER),
-                            "cluster latency",
+                            "cluster latency --seconds 40 --rounds 2",
                             LATENCY_TRIAL,
                             """
                             The client of the server's latency, on three new nodes with one
@@ -251,9 +282,9 @@ final class Parts {
                     new Part(
                             "cluster-failover",
                             "Cluster: failover",
-                            45,
+                            55,
                             List.of(LAUNCHER),
-                            "cluster failover --rounds 3",
+                            "cluster failover --rounds 2",
                             "--rounds 1 --seconds 0.2",
                             """
                             The longest wait of a writing client after a signal to the leader

@@ -28,6 +28,9 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
                     + " Unless a part says otherwise, entries have 16-byte keys and incompressible"
                     + " 100-byte values, puts are not synced, the heap and RocksDB's block cache have"
                     + " 2 GiB each, and there is one round. The key-value workloads check every read."
+                    + " A cold figure comes from a new process and includes JIT compilation, and a warm"
+                    + " one follows a warm-up. Of the embedded stores, fills are cold, and reads and"
+                    + " synced puts are warm."
                     + " Servers share the cores with their clients. The directory `results` has every"
                     + " round as JSON.";
 

@@ -15,6 +15,7 @@ enum Requirement {
     VALKEY("valkey-server"),
     KVROCKS("kvrocks"),
     ETCD("etcd"),
+    JAVA_21("java-21"),
     NODE("node"),
     NPM("npm");
 

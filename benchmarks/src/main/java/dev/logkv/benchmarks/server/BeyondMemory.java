@@ -4,8 +4,6 @@ import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
 import dev.logkv.benchmarks.workload.Samples;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -15,7 +13,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Option;
 
 /**
@@ -28,10 +25,6 @@ final class BeyondMemory extends ServerPart {
     private static final int PIPELINE = 64;
     private static final int SAMPLES = 500;
     private static final int HOT_KEY = 7;
-    private static final Duration HOT_INTERVAL = Duration.ofMillis(5);
-
-    private static final Duration IDLE_WINDOW = Duration.ofSeconds(3);
-    private static final double IDLE_CPU_SECONDS_MAX = 0.15;
 
     @Option(names = "--servers", paramLabel = "NAMES", description = "logkv, kvrocks or both.")
     private String servers = "logkv,kvrocks";
@@ -97,7 +90,7 @@ final class BeyondMemory extends ServerPart {
             try (Connection connection = server.connect()) {
                 data.load(connection, range);
                 record(name + ": load, keys/s", kind, data.count(range) / secondsSince(began));
-                rest(server);
+                rest(server, restSeconds);
                 verify(connection, data, range);
             }
             server.suspend();
@@ -113,17 +106,6 @@ final class BeyondMemory extends ServerPart {
             test(name + ": SET of existing keys", loaded, many, 1, set, hot);
         }
         loaded.forEach(Server::kill);
-    }
-
-    /** Waits for the compactions, including those that start only after a second without writes. */
-    private void rest(Server server) throws IOException, InterruptedException {
-        for (long began = System.nanoTime(); secondsSince(began) < restSeconds; ) {
-            double before = server.cpuSeconds();
-            Thread.sleep(IDLE_WINDOW);
-            if (server.cpuSeconds() - before < IDLE_CPU_SECONDS_MAX) {
-                return;
-            }
-        }
     }
 
     private String[] argumentsFor(ServerKind kind, ColdData data) {
@@ -177,7 +159,10 @@ final class BeyondMemory extends ServerPart {
                     }
                     cpu = server.cpuSeconds() - cpu;
                     record(name + ", CPU us/request", server.kind(), cpu * 1e6 / count);
-                    record(name + ", hot key's p50, ms", server.kind(), latency.join());
+                    record(
+                            name + ", hot key's p50, ms",
+                            server.kind(),
+                            Samples.median(latency.join()));
                 }
                 server.suspend();
             }
@@ -192,22 +177,6 @@ final class BeyondMemory extends ServerPart {
             count = tool.nextRequests(pipeline, count, result, seconds);
         }
         return count;
-    }
-
-    /** Returns the median latency of one more client, which reads a single key, in milliseconds. */
-    private static double probe(Server server, String[] read, AtomicBoolean isDone) {
-        List<Double> millis = new ArrayList<>();
-        try (Connection connection = server.connect()) {
-            do {
-                long began = System.nanoTime();
-                connection.call(read);
-                millis.add(secondsSince(began) * 1e3);
-                LockSupport.parkNanos(HOT_INTERVAL.toNanos());
-            } while (!isDone.get());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return Samples.median(millis);
     }
 
     private void record(String metric, ServerKind kind, double value) {

@@ -19,7 +19,11 @@ public final class ClusterCommand {
     public static CommandLine commandLine() {
         var cluster = new CommandLine(new ClusterCommand());
         add(cluster, "rates", new ClusterRates(), "Writes and linearizable reads, beside etcd.");
-        add(cluster, "start", new ClusterStart(), "Writes on new nodes, beside etcd.");
+        add(
+                cluster,
+                "start",
+                new ClusterStart(),
+                "Writes and handovers on new nodes, beside etcd.");
         add(cluster, "latency", new ClusterLatency(), "Latency at a fixed rate, and a handover.");
         add(cluster, "failover", new Failover(), "The pause of writes when the leader ends.");
         add(cluster, "costs", new ShardCosts(), "The costs of a replica and of a peer.");

@@ -43,7 +43,8 @@ final class ClusterLatency extends ClusterPart {
         try {
             for (int round = 1; round <= pacing.rounds(); round++) {
                 progress("round " + round);
-                Pacing.Round result = measureRound(sandbox);
+                Pacing.Round result =
+                        pacing.quietRound(() -> measureRound(sandbox), this::progress);
                 keep(ServerKind.LOGKV.title(), result);
                 table.add(ServerKind.LOGKV, result);
             }

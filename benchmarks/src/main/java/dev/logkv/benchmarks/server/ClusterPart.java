@@ -11,7 +11,7 @@ abstract class ClusterPart extends Part {
 
     private static final String JAVA_OPTIONS = "LOGKV_JAVA_OPTIONS";
 
-    @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd, for the rates.")
+    @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd.")
     private String etcd = "etcd";
 
     @Option(

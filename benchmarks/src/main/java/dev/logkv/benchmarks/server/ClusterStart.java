@@ -2,21 +2,28 @@ package dev.logkv.benchmarks.server;
 
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
+import dev.logkv.benchmarks.workload.Samples;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
  * The rate of writes on three new nodes, in consecutive windows that begin as soon as the cluster
- * has settled. Each system runs alone, because an idle JVM would use the pauses to compile.
+ * has settled, and then its {@link Handovers}. Each system runs alone, because an idle JVM would
+ * use the pauses to compile.
  */
 final class ClusterStart extends ClusterPart {
 
     private static final int KEYS = 100_000;
     private static final int VALUE_BYTES = 100;
     private static final int CONNECTIONS = 50;
+    private static final Duration AFTER_HANDOVER = Duration.ofMillis(1_500);
 
     @Option(
             names = "--in-flight",
@@ -30,9 +37,18 @@ final class ClusterStart extends ClusterPart {
     @Option(names = "--rounds", paramLabel = "N", description = "New clusters of each system.")
     private int rounds = 3;
 
+    @Option(names = "--handovers", paramLabel = "N", description = "Changes of leader in a round.")
+    private int handovers = 6;
+
+    @Mixin private QuietRounds quiet = new QuietRounds();
+
+    private record Round(List<Load.Result> windows, List<Double> waitMillis) {}
+
     @Override
     void validate() {
         requireRange("--rounds", rounds, 1, 1_000);
+        requireRange("--handovers", handovers, 0, 1_000);
+        quiet.validate();
         requireRange("--seconds", seconds, 0.01, 3_600);
         requireRange(
                 "--in-flight",
@@ -55,37 +71,82 @@ final class ClusterStart extends ClusterPart {
                             + " in flight");
         }
         var rows = new ArrayList<List<String>>(List.of(header));
+        var kept = new EnumMap<ServerKind, List<QuietRounds.Attempt<Round>>>(ServerKind.class);
         for (int round = 1; round <= rounds; round++) {
             for (ServerKind kind : kinds) {
-                rows.add(measureRound(sandbox, kind, load));
-                progress(String.join(" ", rows.getLast()));
+                var attempt = quiet.run(() -> measureRound(sandbox, kind, load), this::progress);
+                keep(kind.title(), attempt);
+                kept.computeIfAbsent(kind, _ -> new ArrayList<>()).add(attempt);
+                var row = new ArrayList<>(List.of(kind.title()));
+                attempt.result().windows().forEach(each -> row.add(Figures.number(each.rate())));
+                rows.add(row);
+                progress(String.join(" ", row));
             }
         }
         page.table(rows);
+        if (handovers > 0) {
+            page.paragraph(
+                    "One writer's longest wait at a handover. Cells are medians and ranges. "
+                            + quiet.describe());
+            page.table(waits(kept));
+        }
     }
 
-    private List<String> measureRound(Sandbox sandbox, ServerKind kind, Load load)
+    private Round measureRound(Sandbox sandbox, ServerKind kind, Load load)
             throws IOException, InterruptedException {
-        List<Server> nodes;
-        Server leader;
         if (kind == ServerKind.ETCD) {
-            var etcd = EtcdCluster.start(this, sandbox);
-            nodes = etcd.members();
-            leader = etcd.leader();
-        } else {
-            LocalCluster cluster = found(sandbox, 1);
-            nodes = cluster.nodes();
-            leader = cluster.leader(0);
+            return measureRound(
+                    sandbox, kind, load, EtcdCluster.start(this, sandbox).writer(VALUE_BYTES));
         }
-        var targets = List.of(new Load.Target(leader.port(), ""));
-        var row = new ArrayList<>(List.of(kind.title()));
+        LocalCluster cluster = found(sandbox, 1);
+        var target = new Load.Target(cluster.leader(0).port(), "handover");
+        try (var writer = new ShardWriter(cluster, target, VALUE_BYTES, sandbox.timeout())) {
+            return measureRound(sandbox, kind, load, new Handovers.Shard(cluster, writer));
+        }
+    }
+
+    private Round measureRound(Sandbox sandbox, ServerKind kind, Load load, Handovers.Group group)
+            throws IOException, InterruptedException {
+        var targets = List.of(new Load.Target(group.leader().port(), ""));
+        var windows = new ArrayList<Load.Result>();
         for (int depth : depths()) {
-            Load.Result result = load.run(kind, targets, Workload.SET, depth, seconds);
-            keep(kind.title() + ", window " + row.size(), result);
-            row.add(Figures.number(result.rate()));
+            windows.add(load.run(kind, targets, Workload.SET, depth, seconds));
         }
-        nodes.forEach(Server::kill);
-        return row;
+        List<Double> waits =
+                quiet.watch(
+                        () ->
+                                Handovers.measure(
+                                        group, handovers, AFTER_HANDOVER, sandbox.timeout()));
+        group.nodes().forEach(Server::kill);
+        return new Round(windows, waits);
+    }
+
+    private List<List<String>> waits(Map<ServerKind, List<QuietRounds.Attempt<Round>>> kept) {
+        var rows = new ArrayList<List<String>>();
+        rows.add(
+                List.of(
+                        "system",
+                        "cold: to a node that has not led, ms",
+                        "warm: to one that has, ms",
+                        QuietRounds.PAUSE_COLUMN));
+        int split = Math.min(handovers, Handovers.COLD);
+        kept.forEach(
+                (kind, attempts) -> {
+                    var cold = new ArrayList<Double>();
+                    var warm = new ArrayList<Double>();
+                    var pauses = new ArrayList<Double>();
+                    for (QuietRounds.Attempt<Round> attempt : attempts) {
+                        cold.addAll(attempt.result().waitMillis().subList(0, split));
+                        warm.addAll(attempt.result().waitMillis().subList(split, handovers));
+                        pauses.add(attempt.pauseMillis());
+                    }
+                    rows.add(List.of(kind.title(), spread(cold), spread(warm), spread(pauses)));
+                });
+        return rows;
+    }
+
+    private static String spread(List<Double> values) {
+        return values.isEmpty() ? "-" : Figures.spread(Samples.median(values), values);
     }
 
     private List<Integer> depths() {

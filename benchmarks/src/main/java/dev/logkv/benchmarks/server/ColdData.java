@@ -51,12 +51,11 @@ enum ColdData {
     /** Writes everything through one pipelined connection, and checks every reply. */
     void load(Connection connection, int range) throws IOException {
         int count = count(range);
-        long stride = count % STRIDE == 0 ? 1 : STRIDE;
         int sent = 0;
         for (int acknowledged = 0; acknowledged < count; acknowledged++) {
             if (sent < count && sent - acknowledged <= BATCH) {
                 for (int end = Math.min(count, sent + BATCH); sent < end; sent++) {
-                    int index = (int) (sent * stride % count);
+                    int index = scatter(sent, count);
                     if (this == HASHES) {
                         connection.send(
                                 "HSET", key(index / range), key(index % range), value(index));
@@ -68,6 +67,11 @@ enum ColdData {
             }
             connection.expectReply(this == HASHES ? "1" : "OK", "the load");
         }
+    }
+
+    /** Maps the numbers below a count to each other, in scattered order. */
+    static int scatter(int number, int count) {
+        return count % STRIDE == 0 ? number : (int) (number * STRIDE % count);
     }
 
     private static String key(int index) {

@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.server;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import java.util.function.IntUnaryOperator;
 
 /** The string keys of redis-benchmark's key space, each with a pseudo-random value of its own. */
 public record Dataset(int valueBytes) {
@@ -28,11 +29,17 @@ public record Dataset(int valueBytes) {
 
     /** Writes a range of the keys with pipelined SETs, and checks every reply. */
     void load(Connection connection, int from, int to) throws IOException {
+        load(connection, from, to, IntUnaryOperator.identity());
+    }
+
+    /** Writes the keys that a function makes of a range of numbers. */
+    void load(Connection connection, int from, int to, IntUnaryOperator order) throws IOException {
         int sent = from;
         for (int acknowledged = from; acknowledged < to; acknowledged++) {
             if (sent < to && sent - acknowledged <= KEYS_PER_BATCH) {
                 for (int end = Math.min(to, sent + KEYS_PER_BATCH); sent < end; sent++) {
-                    connection.send("SET", RedisBenchmark.key(sent), value(sent));
+                    int index = order.applyAsInt(sent);
+                    connection.send("SET", RedisBenchmark.key(index), value(index));
                 }
                 connection.flush();
             }

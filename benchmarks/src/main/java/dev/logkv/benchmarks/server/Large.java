@@ -9,25 +9,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Option;
 
 /**
- * Measures LogKV within a memory limit that includes the page cache: a load, random GETs and SETs,
- * and restarts after a graceful stop and after SIGKILL under write load. The key count and a sample
- * of the values are verified after the load and after each restart.
+ * Measures LogKV within a memory limit that includes the page cache: a load in scattered order,
+ * random GETs and SETs, and restarts after a graceful stop and after SIGKILL under write load. The
+ * key count and a sample of the values are verified after the load and after each restart.
  */
 final class Large extends ServerPart {
 
     private static final int LOAD_STEPS = 20;
     private static final int KILL_PIPELINE = 16;
+    private static final List<String> READS = List.of("GET", "key:__rand_int__");
 
-    /** An upper bound of the space amplification during the run. */
-    private static final int SPACE_FACTOR = 5;
+    /** The load makes no garbage, and the overwrites are brief. */
+    private static final double SPACE_FACTOR = 1.5;
+
+    /** For the log and a compaction step. */
+    private static final long SPACE_MARGIN_BYTES = 4L << 30;
 
     /** The key and its metadata. */
     private static final int OVERHEAD_BYTES = 40;
@@ -107,7 +115,9 @@ final class Large extends ServerPart {
         try {
             server.start();
             load(server);
-            measureRate(tool, server, "GET", List.of("GET", "key:__rand_int__"));
+            measureRate(tool, server, "GET, cold: right after the load", READS);
+            settle(server);
+            measureRate(tool, server, "GET, warm: after the rest", READS);
             measureRate(tool, server, "SET", overwrites());
             for (int i = 0; i < restarts; i++) {
                 restartGracefully(server);
@@ -130,7 +140,8 @@ final class Large extends ServerPart {
     }
 
     private void checkSpace(Path directory) throws IOException {
-        long needed = (long) SPACE_FACTOR * keys * (valueBytes + OVERHEAD_BYTES);
+        long needed =
+                (long) (SPACE_FACTOR * keys * (valueBytes + OVERHEAD_BYTES)) + SPACE_MARGIN_BYTES;
         long free = Files.getFileStore(directory).getUsableSpace();
         if (free < needed) {
             throw new IllegalArgumentException(
@@ -144,21 +155,39 @@ final class Large extends ServerPart {
 
     private void load(Server server) throws IOException, InterruptedException {
         long began = System.nanoTime();
+        var isDone = new AtomicBoolean();
+        String[] write = {"SET", RedisBenchmark.key(0), dataset().value(0)};
+        var waits = CompletableFuture.supplyAsync(() -> probe(server, write, isDone));
         try (Connection connection = server.connect()) {
             for (long step = 0; step < LOAD_STEPS; step++) {
                 if (secondsSince(began) > loadSeconds) {
                     throw new IOException("the load exceeded --load-seconds");
                 }
                 int to = (int) (keys * (step + 1) / LOAD_STEPS);
-                dataset().load(connection, (int) (keys * step / LOAD_STEPS), to);
+                dataset()
+                        .load(
+                                connection,
+                                (int) (keys * step / LOAD_STEPS),
+                                to,
+                                number -> ColdData.scatter(number, keys));
                 sampleMemory(server);
                 progress(String.format(Locale.ROOT, "%,d keys, %.1f s", to, secondsSince(began)));
             }
+        } finally {
+            isDone.set(true);
         }
         record("load, keys/s", keys / secondsSince(began));
-        long loaded = System.nanoTime();
-        boolean idle = server.settle(Duration.ofSeconds(restSeconds));
-        record(idle ? "idle after the load, s" : "still busy after, s", secondsSince(loaded));
+        try {
+            record("load, another writer's longest wait, ms", Collections.max(waits.get()));
+        } catch (ExecutionException e) {
+            throw new IOException("the other writer failed: " + e.getCause(), e);
+        }
+    }
+
+    private void settle(Server server) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        boolean idle = rest(server, restSeconds);
+        record(idle ? "rest until idle, s" : "rest, still busy after, s", secondsSince(began));
         record("disk after the load, MB", Disk.usedBytes(server.directory()) / 1e6);
         verify(server);
     }

@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the latency benchmarks share: their options, the client's warm-up, and their periods. */
@@ -81,6 +83,8 @@ final class Pacing {
             description = "Warm-up of the client, before any server starts.")
     private double warmUpSeconds = 5;
 
+    @Mixin private QuietRounds quiet = new QuietRounds();
+
     /**
      * One run on new processes.
      *
@@ -110,6 +114,7 @@ final class Pacing {
         requireRange("--connections", connections, 1, 1_000);
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--warm-up", warmUpSeconds, 0, 3_600);
+        quiet.validate();
     }
 
     int rate() {
@@ -163,14 +168,23 @@ final class Pacing {
         return load;
     }
 
+    /** Runs a round that calls {@link #run}, and repeats it if the machine paused during that. */
+    Round quietRound(QuietRounds.Step<Round> round, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        QuietRounds.Attempt<Round> kept = quiet.run(round, progress);
+        kept.result().costs().put(QuietRounds.PAUSE_COLUMN, kept.pauseMillis());
+        return kept.result();
+    }
+
     /**
      * Runs a client on servers, of which the first gets the requests. The caller may add periods
      * and costs to the round.
      */
-    Measured run(PacedLoad load, List<Server> servers) throws IOException {
+    Measured run(PacedLoad load, List<Server> servers) throws IOException, InterruptedException {
         double cpuBefore = Server.cpuSeconds(servers);
         long compiledBefore = compilationMillis();
-        PacedLoad.Result result = load.run(servers.stream().map(Server::port).toList());
+        PacedLoad.Result result =
+                quiet.watch(() -> load.run(servers.stream().map(Server::port).toList()));
         long compiled = compilationMillis() - compiledBefore;
         double cpuSeconds = Server.cpuSeconds(servers) - cpuBefore;
         long memoryBytes = 0;
@@ -202,14 +216,15 @@ final class Pacing {
                 "Requests per second: %,d, half of them `SET`; connections: %d; keys: %,d; value bytes:"
                         + " %,d; each run: %d s; rounds: %d. \"Later\" is the median of the windows of %d s"
                         + " in the second half of a run, and \"worst\" their maximum. Cells are medians"
-                        + " and ranges of the rounds. A ratio above 1 is a loss.",
+                        + " and ranges of the rounds. A ratio above 1 is a loss. %s",
                 rate,
                 connections,
                 keys,
                 valueBytes,
                 seconds,
                 rounds,
-                windowSeconds);
+                windowSeconds,
+                quiet.describe());
     }
 
     private static String redirectSome(int port, int request, String reply) {

@@ -101,6 +101,10 @@ public abstract class Part implements Callable<Integer> {
         var available = new ArrayList<ServerKind>();
         for (ServerKind kind : kinds) {
             try {
+                if (kind == ServerKind.LOGKV) {
+                    // The launcher builds the server only for a command that needs it.
+                    sandbox.run(List.of(logkv, "serve", "--help"), BUILD_TIMEOUT);
+                }
                 String version = sandbox.run(List.of(program(kind), "--version"), BUILD_TIMEOUT);
                 notes.add(kind.title() + ": " + version.lines().findFirst().orElse(""));
                 available.add(kind);

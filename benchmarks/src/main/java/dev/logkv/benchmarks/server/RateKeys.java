@@ -23,6 +23,7 @@ final class RateKeys {
     private static final int KEYS_PER_READ = 1_000;
 
     private final int keys;
+    private final boolean checksRanks;
     private final Dataset loaded;
     private final String value;
     private final SplittableRandom random = new SplittableRandom(0);
@@ -33,8 +34,10 @@ final class RateKeys {
         void run() throws IOException;
     }
 
-    RateKeys(int keys, int valueBytes) {
+    /** A server that takes linear time for a rank is spared their check. */
+    RateKeys(int keys, int valueBytes, boolean checksRanks) {
         this.keys = keys;
+        this.checksRanks = checksRanks;
         loaded = new Dataset(valueBytes);
         value = "v".repeat(valueBytes);
     }
@@ -161,6 +164,9 @@ final class RateKeys {
     private void checkRanks(Connection connection) throws IOException {
         String board = Container.BOARD.key();
         Container.BOARD.expectSize(connection, keys, keys);
+        if (!checksRanks) {
+            return;
+        }
         for (int index : sample()) {
             String member = RedisBenchmark.name("m", index);
             long rank = connection.number("ZREVRANK", board, member);

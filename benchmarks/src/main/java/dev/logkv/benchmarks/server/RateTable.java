@@ -65,20 +65,27 @@ final class RateTable {
         return rows(columns, workloads);
     }
 
-    /** Returns the geometric means of LogKV's ratios to each peer, and its worst tests. */
+    /**
+     * Returns the geometric means of LogKV's ratios to each peer, and its worst tests. They cover
+     * the tests that the peer has attempted.
+     */
     List<List<String>> means(int pipeline, List<Workload> workloads) {
         var rows = new ArrayList<List<String>>();
         rows.add(
                 List.of(
                         "ratio",
+                        "tests",
                         "rate, geometric mean",
                         "lowest",
                         "CPU time, geometric mean",
                         "highest"));
         for (ServerKind peer : peers()) {
             List<Cell> cells =
-                    workloads.stream().map(test -> new Cell(pipeline, test, peer)).toList();
-            var row = new ArrayList<>(List.of("LogKV / " + peer.title()));
+                    workloads.stream()
+                            .map(test -> new Cell(pipeline, test, peer))
+                            .filter(cell -> samples.containsKey(cell) || hasFailed(cell))
+                            .toList();
+            var row = new ArrayList<>(List.of("LogKV / " + peer.title(), "" + cells.size()));
             row.addAll(mean(cells, Sample::rate, Comparator.naturalOrder(), Figures::speedUp));
             row.addAll(mean(cells, Sample::cpuMicros, Comparator.reverseOrder(), Figures::number));
             rows.add(row);
@@ -142,7 +149,7 @@ final class RateTable {
             Comparator<Double> worstFirst,
             Function<Double, String> format) {
         List<Double> ratios = peers.stream().flatMap(peer -> ratio(peer, metric).stream()).toList();
-        if (ratios.size() < peers.size()) {
+        if (ratios.isEmpty() || ratios.size() < peers.size()) {
             return List.of("-", "-");
         }
         double logarithm = ratios.stream().mapToDouble(Math::log).sum() / ratios.size();

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,13 +28,22 @@ import picocli.CommandLine.Option;
                 CPU time covers all threads, and background work counts for the test during which it runs, so
                 read the geometric means first. Redis and Valkey do not rewrite their append-only file, whereas
                 LogKV flushes and compacts as usual. After each run, the collection's size and a sample of
-                values are checked.""")
+                values are checked.
+
+                Without pipelining, a run has a quarter of the requests. In the mix, Kvrocks omits SPOP, ZPOPMIN,
+                ZREVRANK and XADD, which would take it too long; name them in --tests with --seconds.""")
 final class Rates extends ServerPart {
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);
 
     /** A run's CPU time includes this long after its last reply. */
     private static final Duration TAIL = Duration.ofMillis(100);
+
+    /** Requests without pipelining are several times slower, so a run has fewer. */
+    private static final int UNPIPELINED_DIVISOR = 4;
+
+    private static final Set<Workload> SLOW_IN_KVROCKS =
+            Set.of(Workload.SPOP, Workload.ZPOPMIN, Workload.ZREVRANK, Workload.XADD);
 
     private final boolean sync;
 
@@ -127,14 +137,15 @@ final class Rates extends ServerPart {
             running.add(startSuspended(sandbox, kind));
         }
         var table = new RateTable(kinds);
+        var cold = new RateTable(kinds);
         for (int round = 1 - warmUpRounds; round <= rounds; round++) {
             for (int pipeline : pipelineLengths()) {
                 for (Workload workload : workloads()) {
                     for (Contender contender : running) {
                         var cell =
                                 new RateTable.Cell(pipeline, workload, contender.server().kind());
-                        if (!table.hasFailed(cell)) {
-                            measureRound(tool, contender, cell, round, table);
+                        if (!table.hasFailed(cell) && !isOmitted(cell.server(), workload)) {
+                            measureRound(tool, contender, cell, round, table, cold);
                         }
                     }
                 }
@@ -145,6 +156,17 @@ final class Rates extends ServerPart {
             finish(contender, table);
         }
         report(table, page);
+        if (warmUpRounds > 0) {
+            page.paragraph(
+                    "Cold: the first round of the warm-up, on new processes. The tables above are warm.");
+            page.table(
+                    RateTable.join("pipeline", pipelineLengths(), n -> cold.rates(n, workloads())));
+            addMeans(cold, page);
+        }
+    }
+
+    private boolean isOmitted(ServerKind kind, Workload test) {
+        return kind == ServerKind.KVROCKS && tests.equals("mix") && SLOW_IN_KVROCKS.contains(test);
     }
 
     private Contender startSuspended(Sandbox sandbox, ServerKind kind)
@@ -154,9 +176,12 @@ final class Rates extends ServerPart {
         if (kind.hasAppendOnlyFile()) {
             // A rewrite would slow whichever test it falls into.
             server.addArguments("--auto-aof-rewrite-percentage", "0");
+        } else if (kind == ServerKind.KVROCKS) {
+            server.addArguments("--workers", "" + Runtime.getRuntime().availableProcessors());
         }
         server.start();
-        var contender = new Contender(server, new RateKeys(keys, valueBytes));
+        boolean checksRanks = !isOmitted(kind, Workload.ZREVRANK);
+        var contender = new Contender(server, new RateKeys(keys, valueBytes, checksRanks));
         try (Connection connection = server.connect()) {
             contender.keys().load(connection, workloads());
         }
@@ -165,13 +190,14 @@ final class Rates extends ServerPart {
         return contender;
     }
 
-    /** Measures a cell once. Rounds below 1 are the warm-up. */
+    /** Measures a cell once. Rounds below 1 are the warm-up, and the first of them is cold. */
     private void measureRound(
             RedisBenchmark tool,
             Contender contender,
             RateTable.Cell cell,
             int round,
-            RateTable table)
+            RateTable table,
+            RateTable cold)
             throws IOException, InterruptedException {
         String name =
                 String.format(
@@ -188,8 +214,12 @@ final class Rates extends ServerPart {
             if (round >= 1) {
                 table.add(cell, sample);
                 keep(cell.name(), sample);
+            } else if (round == 1 - warmUpRounds) {
+                cold.add(cell, sample);
+                keep(cell.name() + ", cold", sample);
             }
         } catch (IOException e) {
+            cold.fail(cell);
             table.fail(cell);
             fail(name, e);
         }
@@ -225,7 +255,9 @@ final class Rates extends ServerPart {
         if (isTimed()) {
             return counts.getOrDefault(cell, least);
         }
-        return fixedRequests > 0 ? fixedRequests : Math.max(least, cell.workload().requests(keys));
+        int share =
+                cell.workload().requests(keys) / (cell.pipeline() == 1 ? UNPIPELINED_DIVISOR : 1);
+        return fixedRequests > 0 ? fixedRequests : Math.max(least, share);
     }
 
     private boolean isTimed() {
@@ -262,14 +294,18 @@ final class Rates extends ServerPart {
                         valueBytes,
                         isTimed() ? "about " + seconds + " s" : length,
                         rounds));
+        addMeans(table, page);
+        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.rates(n, workloads())));
+        page.paragraph("CPU time of the server:");
+        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.cpu(n, workloads())));
+    }
+
+    private void addMeans(RateTable table, Markdown page) {
         List<List<String>> means =
                 RateTable.join("pipeline", pipelineLengths(), n -> table.means(n, workloads()));
         if (workloads().size() > 1 && means.size() > 1) {
             page.table(means);
         }
-        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.rates(n, workloads())));
-        page.paragraph("CPU time of the server:");
-        page.table(RateTable.join("pipeline", pipelineLengths(), n -> table.cpu(n, workloads())));
     }
 
     private List<Workload> workloads() {

@@ -98,7 +98,8 @@ public final class Sandbox implements AutoCloseable {
     }
 
     /** Runs a command and returns its output; throws if it fails or exceeds the limit. */
-    String run(List<String> command, Duration limit) throws IOException, InterruptedException {
+    public String run(List<String> command, Duration limit)
+            throws IOException, InterruptedException {
         Child child = start(command.getFirst(), command);
         try {
             if (!child.process().waitFor(limit)) {

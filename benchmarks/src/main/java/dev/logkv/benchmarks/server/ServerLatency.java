@@ -36,7 +36,8 @@ final class ServerLatency extends ServerPart {
             for (int round = 1; round <= pacing.rounds(); round++) {
                 for (ServerKind kind : kinds) {
                     progress("round " + round + ", " + kind.title());
-                    Pacing.Round result = measureRound(sandbox, kind);
+                    Pacing.Round result =
+                            pacing.quietRound(() -> measureRound(sandbox, kind), this::progress);
                     keep(kind.title(), result);
                     table.add(kind, result);
                 }

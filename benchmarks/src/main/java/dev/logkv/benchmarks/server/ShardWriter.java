@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardWriter implements Closeable {
 
+    static final Duration RETRY_PAUSE = Duration.ofMillis(5);
+
     private static final Duration WRITE_PAUSE = Duration.ofMillis(1);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(5);
     private static final int BATCH_BYTES = 1 << 20;
 
     /** Counted for each key of a batch, which limits batches of small values. */
@@ -48,6 +49,11 @@ final class ShardWriter implements Closeable {
         tag = shard.prefix();
         dataset = new Dataset(valueBytes);
         this.timeout = timeout;
+    }
+
+    /** Writes the next key on this thread, and returns once that is acknowledged. */
+    void write() throws IOException, InterruptedException {
+        acknowledged.addAndGet(exchange(true, acknowledged(), acknowledged() + 1));
     }
 
     /** Starts to write one key at a time on another thread. */
@@ -101,7 +107,7 @@ final class ShardWriter implements Closeable {
         for (boolean isLast = false; !isLast; Thread.sleep(WRITE_PAUSE)) {
             isLast = isStopping;
             long began = System.nanoTime();
-            acknowledged.addAndGet(exchange(true, acknowledged(), acknowledged() + 1));
+            write();
             longestPauseNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
         }
         return true;

@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Detects pauses of the whole machine, so that they can be subtracted from write stalls. Until this
- * is closed, one JVM per CPU, pinned to it, reads the clock every millisecond without locking, I/O
- * or garbage. There is one per CPU because a hypervisor can pause a single virtual CPU. Short gaps
- * are ignored, because the store's own threads can preempt the watcher.
+ * Detects pauses of the whole machine, so that they are not charged to a store. Until this is
+ * closed, one JVM per CPU, pinned to it, reads the clock every millisecond without locking, I/O or
+ * garbage. There is one per CPU because a hypervisor can pause a single virtual CPU. Short gaps are
+ * ignored, because the store's own threads can preempt the watcher.
  *
  * <p>Relies on all JVMs sharing the origin of {@link System#nanoTime}, as they do on Linux.
  */
@@ -33,7 +33,8 @@ public final class MachinePauses implements AutoCloseable {
 
     private record Watcher(Process process, Path output) {}
 
-    MachinePauses() {
+    /** Starts the watchers. */
+    public MachinePauses() {
         try {
             for (int processor : processors(Files.readAllLines(STATUS))) {
                 watchers.add(start(processor));
@@ -121,6 +122,22 @@ public final class MachinePauses implements AutoCloseable {
     }
 
     /**
+     * Returns how much of one pause falls between two times, at most. Valid only after {@link
+     * #close}.
+     */
+    public long longestDuring(long beganNanos, long endedNanos) {
+        return longestDuring(beganNanos, endedNanos, pauses);
+    }
+
+    static long longestDuring(long began, long ended, List<long[]> pauses) {
+        long longest = 0;
+        for (long[] pause : pauses) {
+            longest = Math.max(longest, Math.min(ended, pause[1]) - Math.max(began, pause[0]));
+        }
+        return longest;
+    }
+
+    /**
      * Returns the longest stall after subtracting machine pauses. Valid only after {@link #close}.
      *
      * @param stalls the start and end of each stall, from {@link System#nanoTime}
@@ -132,12 +149,8 @@ public final class MachinePauses implements AutoCloseable {
     static long longestBeside(List<long[]> stalls, List<long[]> pauses) {
         long longest = 0;
         for (long[] stall : stalls) {
-            long machine = 0;
-            for (long[] pause : pauses) {
-                // Several watchers may report the same pause, so use only the largest overlap.
-                long both = Math.min(stall[1], pause[1]) - Math.max(stall[0], pause[0]);
-                machine = Math.max(machine, both);
-            }
+            // Several watchers may report the same pause, so use only the largest overlap.
+            long machine = longestDuring(stall[0], stall[1], pauses);
             longest = Math.max(longest, stall[1] - stall[0] - machine);
         }
         return longest;

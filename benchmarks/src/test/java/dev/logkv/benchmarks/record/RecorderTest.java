@@ -35,15 +35,15 @@ class RecorderTest {
     }
 
     @Test
-    void parts_estimates_addUpToAtMostNinetyMinutes() {
-        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(90 * 60);
+    void parts_estimates_addUpToAtMostEightyMinutes() {
+        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(80 * 60);
     }
 
     @Test
     void arguments_trialAndTrades_replaceOptionsAndGoToOnePart() {
         assertThat(Parts.named("server-bullmq").arguments(true, "t.csv"))
                 .containsExactly(
-                        "server", "bullmq", "--jobs", "100", "--warm-up", "20", "--rounds", "1");
+                        "server", "bullmq", "--jobs", "100", "--rounds", "1", "--warm-up", "20");
         assertThat(Parts.named("compressible").arguments(false, "t.csv"))
                 .endsWith("--trades", "t.csv");
     }
@@ -78,14 +78,17 @@ class RecorderTest {
 
         assertThat(record(List.of(), "classic")).isFalse();
 
-        assertThat(launched).contains("cluster-failover").doesNotContain("cluster-rates");
+        assertThat(launched)
+                .contains("cluster-failover")
+                .doesNotContain("cluster-start", "cluster-rates");
         assertThat(console.toString()).containsSubsequence("SKIPPED: needs etcd", "== headline");
         assertThat(report())
-                .contains("classic (FAILED with exit code 1), cluster-rates (skipped, needs etcd)");
+                .contains(
+                        "classic (FAILED with exit code 1), cluster-start (skipped, needs etcd), cluster-rates (skipped, needs etcd)");
 
         available.put(Requirement.ETCD, "");
         assertThat(record(List.of(), "")).isTrue();
-        assertThat(launched).containsExactly("classic", "cluster-rates");
+        assertThat(launched).containsExactly("classic", "cluster-start", "cluster-rates");
         assertThat(report()).contains("tables of headline").doesNotContain("Incomplete");
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RateKeysTest {
 
     private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
-    private final RateKeys keys = new RateKeys(1, 1);
+    private final RateKeys keys = new RateKeys(1, 1, true);
 
     @ParameterizedTest
     @CsvSource({

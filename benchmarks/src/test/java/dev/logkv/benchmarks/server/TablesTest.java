@@ -74,7 +74,13 @@ class TablesTest {
 
         assertThat(table.means(1, tests).getLast())
                 .containsExactly(
-                        "LogKV / Redis", "**0.50**", "**0.13** (SET)", "4.00", "8.00 (GET)");
+                        "LogKV / Redis", "2", "**0.50**", "**0.13** (SET)", "4.00", "8.00 (GET)");
+
+        table.add(
+                new RateTable.Cell(1, Workload.XADD, ServerKind.LOGKV), new RateTable.Sample(1, 1));
+        assertThat(table.means(1, List.of(Workload.GET, Workload.SET, Workload.XADD)))
+                .as("with a test that the peer omits")
+                .isEqualTo(table.means(1, tests));
 
         table.fail(OWN);
         assertThat(table.means(1, tests).getLast()).endsWith("-", "-", "-", "-");

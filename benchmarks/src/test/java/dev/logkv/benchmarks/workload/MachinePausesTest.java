@@ -31,6 +31,14 @@ class MachinePausesTest {
     }
 
     @Test
+    void longestDuring_pausesInsideAndAcrossTheEnds_countsOnlyWhatIsInside() {
+        List<long[]> pauses = List.of(stall(0, 110), stall(130, 160), stall(195, 400));
+
+        assertThat(MachinePauses.longestDuring(100, 200, pauses)).isEqualTo(30);
+        assertThat(MachinePauses.longestDuring(111, 129, pauses)).isZero();
+    }
+
+    @Test
     void processors_areThoseThatTheProcessMayUse() {
         assertThat(
                         MachinePauses.processors(
