@@ -123,8 +123,8 @@ public final class Backup {
     }
 
     /**
-     * Returns the cluster whose {@linkplain #startAsLeader leader} has last written to this shard's
-     * repository, if any has.
+     * Returns the cluster whose {@linkplain #startAsReplica replica} has last written to this
+     * shard's repository, if any has.
      */
     public Optional<UUID> cluster() {
         return leader().map(ContinuousBackup.Leader::cluster);
@@ -277,14 +277,11 @@ public final class Backup {
     }
 
     /**
-     * Starts the continuous backup of a replica that leads a {@linkplain #shard shard}; a node of a
-     * cluster calls this. It takes over from earlier leaders. The repository refuses lower terms.
-     * Unless the handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated
-     * or replaced.
+     * Starts the continuous backup of a replica that leads a {@linkplain #shard shard}.
      *
-     * <p>Until its first backup, its lag continues that of the earlier leaders. If none of its
-     * cluster has made a backup, it counts from the epoch.
+     * @deprecated each new leader uploads all its files. Use {@link #startAsReplica}
      */
+    @Deprecated(since = "0.4.0")
     public ContinuousBackup startAsLeader(
             Path store, ContinuousBackup.Policy policy, ContinuousBackup.Leader leader) {
         return repository.asLeader(leader).start(store, policy);
@@ -294,7 +291,12 @@ public final class Backup {
      * Starts the continuous backup of any replica of a {@linkplain #shard shard}; each node of a
      * cluster calls this. The replica that the repository names continues, whether it leads or not,
      * because another would have to upload its own files. The others stand by until one {@linkplain
-     * ContinuousBackup.Replica#replaces replaces} it. Otherwise like {@link #startAsLeader}.
+     * ContinuousBackup.Replica#replaces replaces} it.
+     *
+     * <p>The repository refuses lower terms. Unless the handle is {@link #adopting}, it also
+     * refuses a cluster that is unrelated, outdated or replaced. Until a replica's first backup,
+     * its lag continues that of the earlier ones. If none of its cluster has made a backup, it
+     * counts from the epoch.
      */
     public ContinuousBackup startAsReplica(
             Path store, ContinuousBackup.Policy policy, ContinuousBackup.Replica replica) {

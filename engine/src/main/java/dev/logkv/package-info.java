@@ -15,24 +15,24 @@
  * }
  * }</pre>
  *
- * <p>Where to start:
+ * <p>Most programs need only these types:
  *
  * <ul>
  *   <li>{@link dev.logkv.LogKV} opens a store, and {@link dev.logkv.Options} configures it.
- *   <li>{@link dev.logkv.Bucket}, like a column family in RocksDB, has gets, puts, deletes, atomic
- *       updates and scans.
- *   <li>{@link dev.logkv.Batch}, {@link dev.logkv.Transaction} and {@link dev.logkv.Snapshot}
- *       provide atomic writes and consistent reads across buckets.
- *   <li>{@link dev.logkv.Codec} and {@link dev.logkv.KeyCodec} convert typed values and keys to
- *       bytes.
- *   <li>{@link dev.logkv.TypedBucket} stores typed records, and a {@link dev.logkv.Query} finds
- *       them by their keys or by a secondary {@link dev.logkv.Index}. A {@link dev.logkv.Migration}
- *       converts them.
- *   <li>{@link dev.logkv.ChangeFeed} streams durable writes to a consumer.
- *   <li>{@link dev.logkv.Backup} provides incremental backups and point-in-time recovery.
- *   <li>{@link dev.logkv.Stats}, {@link dev.logkv.Latencies} and {@link dev.logkv.Event} support
- *       monitoring.
+ *   <li>{@link dev.logkv.TypedBucket} stores records, which a {@link dev.logkv.Codec} and a {@link
+ *       dev.logkv.KeyCodec} convert to bytes. A {@link dev.logkv.Query} finds them by their keys or
+ *       by a secondary {@link dev.logkv.Index}.
+ *   <li>{@link dev.logkv.Bucket}, like a column family in RocksDB, stores plain bytes.
+ *   <li>{@link dev.logkv.Transaction} reads and writes across buckets atomically.
  * </ul>
+ *
+ * <p>For particular tasks, there are {@link dev.logkv.Batch} and {@link dev.logkv.Snapshot}, {@link
+ * dev.logkv.Migration} to convert records, {@link dev.logkv.ChangeFeed} to stream writes, {@link
+ * dev.logkv.Backup}, and {@link dev.logkv.Stats} and {@link dev.logkv.Event} for monitoring.
+ *
+ * <p>These parts are for servers, whose threads must not wait and whose stores are replicated:
+ * {@link dev.logkv.CacheOnly}, {@link dev.logkv.BucketReader#peekAll}, {@link
+ * dev.logkv.LogKV#writeDelay} and {@link dev.logkv.Backup#startAsReplica}.
  *
  * <p>In this documentation, a <em>segment</em> is one log file, a <em>memtable</em> is the
  * in-memory index of one segment, and a <em>table</em> is an SSTable. Parameters and results are

@@ -32,6 +32,7 @@ class ClusterRestoreTest {
         backUp(root.resolve("store" + shard), cluster, shard, first, last);
     }
 
+    @SuppressWarnings("deprecation") // it needs no running replica
     private void backUp(Path store, int cluster, int shard, int first, int last) {
         try (LogKV db = LogKV.open(store)) {
             db.bucket("cluster.state")

@@ -131,7 +131,7 @@ public final class BackupRepository {
         return with(places.shard(number));
     }
 
-    /** Returns the repository of a shard, for {@link Backup#startAsLeader}. */
+    /** Returns the repository of a shard, for {@link Backup#startAsReplica}. */
     public BackupRepository asLeader(ContinuousBackup.Leader leader) {
         return asReplica(new ShardRole.Leading(leader));
     }
