@@ -53,6 +53,9 @@ final class RedisConf {
             // A password may begin with hyphens.
             boolean takesAny = words.equals(List.of("requirepass"));
             while (next < arguments.size() && (takesAny || !arguments.get(next).startsWith("--"))) {
+                if (words.size() > 1 && arguments.get(next).matches("-|.*\\.conf")) {
+                    throw CommandFailure.usage("the configuration file must be the first argument");
+                }
                 words.add(arguments.get(next++));
                 takesAny = false;
             }

@@ -38,7 +38,7 @@ final class RedisDirectives {
 
     /** The directives that have no effect in Redis without one that {@link #refusal} refuses. */
     private static final Pattern DEPENDENT =
-            Pattern.compile("(master|primary)(auth|user)|cluster-.*|tls-.*");
+            Pattern.compile("(master|primary)(auth|user)|cluster-.*");
 
     private RedisDirectives() {}
 
@@ -83,7 +83,8 @@ final class RedisDirectives {
     static boolean isUnnecessary(String name) {
         return isWithoutSetting(name)
                 || DEPENDENT.matcher(name).matches()
-                || advice(name).isPresent();
+                || name.matches(
+                        "logfile|replicaof|slaveof|acl-pubsub-default|tls-(port|auth-clients)");
     }
 
     /** Returns what to do instead if a directive asks for something that LogKV would not do. */
@@ -96,6 +97,9 @@ final class RedisDirectives {
             case "replicaof", "slaveof" -> value.equals("no one") ? null : advice;
             case "cluster-enabled" -> value.equals(Schema.NO) ? null : advice;
             case "tls-port" -> value.equals("0") ? null : advice;
+            case "tls-auth-clients" -> value.equals(Schema.NO) ? null : advice;
+            case "appendonly", "protected-mode" ->
+                    value.matches("yes|no") ? null : "give yes or no";
             case "appendfsync" -> value.matches("always|everysec|no") ? null : advice;
             case "min-replicas-to-write", "min-slaves-to-write" ->
                     value.equals("0") ? null : "a cluster of 'cluster-peers' writes to a majority";

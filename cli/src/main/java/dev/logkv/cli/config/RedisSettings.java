@@ -116,7 +116,7 @@ public final class RedisSettings {
         String value = directive.value().toLowerCase(Locale.ROOT);
         String refusal = RedisDirectives.refusal(name, value);
         if (refusal != null) {
-            throw new IllegalArgumentException("'" + name + "' is not supported; " + refusal);
+            throw new IllegalArgumentException("LogKV cannot apply '" + name + "'; " + refusal);
         }
         switch (name) {
             case "requirepass", Schema.PASSWORD -> {
@@ -129,14 +129,18 @@ public final class RedisSettings {
             case "appendfsync" -> setIf(value.equals("always"), directive, "sync", Schema.YES);
             case "loglevel" -> setIf(value.equals("debug"), directive, "debug", Schema.YES);
             case "protected-mode" ->
-                    setIf(!value.equals(Schema.NO), directive, "allow-no-password", Schema.NO);
-            case "lua-time-limit", "busy-reply-threshold" -> // Redis does not abort a script then
                     setIf(
-                            value.matches("\\d{1,9}")
-                                    && Long.parseLong(value) > SCRIPT_MILLIS_DEFAULT,
-                            directive,
-                            "script-time",
-                            value + "ms");
+                            value.equals(Schema.YES),
+                            new Directive(
+                                    name, List.of(), "protected-mode in " + directive.origin()),
+                            "allow-no-password",
+                            Schema.NO);
+            case "lua-time-limit", "busy-reply-threshold" -> {
+                notes.add("unlike Redis, LogKV aborts and undoes a script after 'script-time'");
+                boolean isLonger =
+                        value.matches("\\d{1,9}") && Long.parseLong(value) > SCRIPT_MILLIS_DEFAULT;
+                setIf(isLonger, directive, "script-time", value + "ms");
+            }
             case "unixsocketperm" ->
                     setIf(
                             directives.containsKey("unixsocket") && !value.equals("0"),
@@ -169,6 +173,9 @@ public final class RedisSettings {
             String value = isBare ? Schema.YES : directive.value();
             setIf(!value.isEmpty(), directive, name, value);
         } else if (RedisDirectives.PARAMETERS.matcher(name).matches()) {
+            if (!directive.value().matches("(?i)-?\\d{1,18}[kmg]?b?")) {
+                throw new IllegalArgumentException("'" + name + "' needs a number");
+            }
             parameters.put(name, directive.value());
         } else if (!OF_FILES.contains(name)) {
             if (!RedisDirectives.isUnnecessary(name)) {

@@ -38,10 +38,10 @@ public final class SavedData {
         target = migration.destination(null);
         writes =
                 target.writes(
-                        (key, refusal) -> {
+                        (start, refusal) -> {
                             throw CommandFailure.badInput(
-                                    "a command for %s has failed: %s"
-                                            .formatted(Subject.quote(key), refusal.reason()));
+                                    "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
+                                            .formatted(Subject.quote(start), refusal.reason()));
                         });
     }
 
@@ -164,7 +164,10 @@ public final class SavedData {
             writes.flush();
             clock.set(command.deliveryMillis());
         }
-        writes.add(command.request(command.word(Math.min(1, command.wordCount() - 1))));
+        byte[] argument = command.word(Math.min(1, command.wordCount() - 1));
+        writes.add(
+                Text.bytes(command.name() + " " + Text.excerpt(argument)),
+                command.request(argument));
         commands++;
         target.progress.advance(0);
     }

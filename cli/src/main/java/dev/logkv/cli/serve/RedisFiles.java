@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the files of a Redis whose directory or volume a server has been given. For a plain {@code
@@ -64,23 +65,32 @@ final class RedisFiles {
         return Path.of(redis.value("dir", "")).toAbsolutePath().normalize();
     }
 
-    /**
-     * Returns Redis's snapshot, or the parts of its append-only file in order, or nothing. A newer
-     * append-only file counts even without {@code appendonly yes}, which may just have been
-     * removed.
-     */
+    /** Returns Redis's snapshot and the parts of its append-only file, as far as they exist. */
+    static List<Path> all(RedisSettings redis) throws IOException {
+        return Stream.concat(snapshot(redis).stream(), appendOnly(redis).stream()).toList();
+    }
+
+    /** Returns Redis's snapshot, or the parts of its append-only file in order, or nothing. */
     static List<Path> toLoad(RedisSettings redis) throws IOException {
-        Path snapshot = directory(redis).resolve(redis.value("dbfilename", "dump.rdb"));
+        List<Path> snapshot = snapshot(redis);
         List<Path> log = appendOnly(redis);
-        if (Files.notExists(snapshot)) {
-            return log;
+        String setting = redis.value("appendonly", "");
+        if (setting.isEmpty() && lastModified(log) > lastModified(snapshot)) {
+            // The setting may just have been removed, or a copy may have changed the times.
+            throw CommandFailure.usage(
+                    log.getLast()
+                            + " is newer than Redis's snapshot; give '--appendonly yes' to load it, or '--appendonly no'");
         }
-        boolean prefersLog =
-                !log.isEmpty()
-                        && (redis.value("appendonly", "no").equalsIgnoreCase("yes")
-                                || log.getLast().toFile().lastModified()
-                                        > snapshot.toFile().lastModified());
-        return prefersLog ? log : List.of(snapshot);
+        return setting.equalsIgnoreCase("yes") && !log.isEmpty() ? log : snapshot;
+    }
+
+    private static long lastModified(List<Path> files) {
+        return files.isEmpty() ? Long.MIN_VALUE : files.getLast().toFile().lastModified();
+    }
+
+    private static List<Path> snapshot(RedisSettings redis) {
+        Path file = directory(redis).resolve(redis.value("dbfilename", "dump.rdb"));
+        return Files.notExists(file) ? List.of() : List.of(file);
     }
 
     private static List<Path> appendOnly(RedisSettings redis) throws IOException {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Creates a server's store from the files of the Redis that it replaces. The store is built under
  * another name, so it is either complete or absent. Redis's files stay unchanged, and a receipt
- * beside the store identifies them.
+ * beside the store identifies those that existed when it was created.
  */
 final class RedisImport {
     private final Path store;
@@ -53,17 +53,19 @@ final class RedisImport {
      */
     boolean run(ServerOptions.Builder options, Streams streams) throws IOException {
         if (DiskStores.holdsStore(store)) {
-            return Files.exists(receipt) && checkUnchanged(RedisFiles.toLoad(redis));
+            return Files.exists(receipt) && checkUnchanged(RedisFiles.all(redis));
         }
         List<Path> files = RedisFiles.toLoad(redis);
         List<Path> others = RedisFiles.filesIn(RedisFiles.directory(redis));
         if (files.isEmpty() && others.isEmpty()) {
-            Files.deleteIfExists(receipt);
+            if (Files.isWritable(store.resolveSibling(""))) {
+                Files.writeString(receipt, ""); // so that files that appear later are noticed
+            }
             return false;
         }
         if (files.isEmpty()) {
             throw CommandFailure.unusable(
-                    "found %s, but none has the name that Redis would load; give --dbfilename or --appendfilename, or move them away to start empty"
+                    "found %s, but Redis would load none with these settings; give --dbfilename, --appendfilename or --appendonly, or move them away to start empty"
                             .formatted(others));
         }
         ServerLog.info("loading the data of Redis from " + files);
@@ -71,7 +73,7 @@ final class RedisImport {
             load(files, options, streams);
         } catch (CommandFailure | IOException | UncheckedIOException e) {
             streams.say(
-                    "cannot load the data of Redis, whose files are unchanged. To start empty, move them away");
+                    "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
             throw e;
         }
         return true;
@@ -80,13 +82,13 @@ final class RedisImport {
     private boolean checkUnchanged(List<Path> files) throws IOException {
         if (!Files.readAllLines(receipt).containsAll(identities(files))) {
             throw CommandFailure.unusable(
-                    "Redis has written %s since they were loaded into %s. Move that directory away to load them again, or move Redis's files away to keep LogKV's data"
+                    "Redis has written %s since the store %s was created. To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away"
                             .formatted(files, store));
         }
         if (!files.isEmpty()) {
             ServerLog.info(files + " were loaded earlier, and lack all writes since then");
         }
-        return true;
+        return !files.isEmpty();
     }
 
     private void load(List<Path> files, ServerOptions.Builder options, Streams streams)
@@ -99,9 +101,9 @@ final class RedisImport {
             }
             try {
                 TemporaryPath.deleteTree(scratch);
-                List<String> identities = identities(files);
+                List<String> identities = identities(RedisFiles.all(redis));
                 String summary = loadInto(scratch, files, options, streams);
-                if (!identities.equals(identities(RedisFiles.toLoad(redis)))) {
+                if (!identities.equals(identities(RedisFiles.all(redis)))) {
                     throw CommandFailure.unusable("the files have changed; stop Redis first");
                 }
                 lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));

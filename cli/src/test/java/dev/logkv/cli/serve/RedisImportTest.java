@@ -56,7 +56,9 @@ class RedisImportTest {
                 Files.copy(SNAPSHOT, volume.resolve("dump.rdb")), FileTime.fromMillis(1000));
         Files.createDirectories(volume.resolve("store.loading/left by a kill"));
 
-        assertThat(start()).isTrue();
+        assertThatThrownBy(this::start).hasMessageContaining("is newer than Redis's snapshot");
+        assertThat(start("--appendonly", "yes")).isTrue();
+        assertThat(start()).as("the receipt covers the snapshot too").isTrue();
 
         assertThat(existing("renewed", "gone", "other", "done", "half"))
                 .containsExactly("renewed", "done");
@@ -78,6 +80,21 @@ class RedisImportTest {
     }
 
     @Test
+    void snapshot_thatAppearsBesideAStore_isRefused_andPrevailsWithAppendonlyNo()
+            throws IOException {
+        assertThat(start()).isFalse();
+        assertThat(existing("list")).isEmpty();
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        Files.writeString(volume.resolve("appendonly.aof"), log("SET stale 1"));
+        assertThatThrownBy(this::start).hasMessageContaining("Redis has written");
+
+        Files.move(volume.resolve("store"), volume.resolve("old"));
+        assertThat(start("--appendonly", "no")).isTrue();
+
+        assertThat(existing("list", "stale")).containsExactly("list");
+    }
+
+    @Test
     void filesThatCannotBeLoaded_leaveNoStore() throws IOException {
         assertThat(start()).isFalse();
         Path snapshot = Files.write(volume.resolve("6379.rdb"), new byte[] {'R', 'E', 'D'});
@@ -85,9 +102,11 @@ class RedisImportTest {
         assertThatThrownBy(() -> start("--dbfilename", "6379.rdb"))
                 .hasMessageContaining("cannot read " + snapshot);
         Path file = Files.writeString(volume.resolve("appendonly.aof"), log("JSON.SET k . 1"));
-        assertThatThrownBy(this::start).hasMessageContaining("JSON.SET");
+        assertThatThrownBy(() -> start("--appendonly", "yes"))
+                .hasMessageContainingAll("JSON.SET k", "BGREWRITEAOF");
         Files.writeString(file, log("SET a 1") + "noise\r\n" + log("SET b 1"));
-        assertThatThrownBy(this::start).hasMessageContaining("corrupt after 1 command");
+        assertThatThrownBy(() -> start("--appendonly", "yes"))
+                .hasMessageContaining("corrupt after 1 command");
 
         assertThat(volume.resolve("store")).doesNotExist();
         assertThat(volume.resolve("store.loading")).doesNotExist();
