@@ -1,36 +1,30 @@
-import dev.logkv.Bucket;
 import dev.logkv.Codec;
-import dev.logkv.Cursor;
+import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
-import dev.logkv.Range;
-import dev.logkv.TupleCodec;
+import dev.logkv.TypedBucket;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Map;
-import java.util.UUID;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The stock and the orders of a shop. docs/start/embed.md explains it step by step. */
 public final class Shop {
-    record OrderKey(String customer, Instant at, UUID id) {}
+    record Order(String customer, String item, long count) {}
 
-    record Order(String item, long count) {}
-
-    static final TupleCodec<OrderKey> KEYS =
-            KeyCodec.ofRecord(MethodHandles.lookup(), OrderKey.class);
     static final Codec<Order> ORDERS = Codec.ofNamedRecord(MethodHandles.lookup(), Order.class);
+    static final Index<Order, String> BY_CUSTOMER =
+            Index.of("customer", KeyCodec.ofString(), Order::customer);
 
     private final LogKV db;
-    private final Bucket stock;
-    private final Bucket orders;
+    private final TypedBucket<String, Long> stock;
+    private final TypedBucket<Long, Order> orders;
 
     Shop(LogKV db) {
         this.db = db;
-        this.stock = db.bucket("stock");
-        this.orders = db.bucket("orders");
+        stock = db.bucket("stock", KeyCodec.ofString(), Codec.ofLong());
+        orders = db.bucket("orders", KeyCodec.ofLong(), ORDERS, List.of(BY_CUSTOMER));
     }
 
     public static void main(String[] args) {
@@ -50,22 +44,18 @@ public final class Shop {
     }
 
     void deliver(String item, long count) {
-        Map<String, Long> counts = stock.asMap(KeyCodec.ofString(), Codec.ofLong());
-        counts.merge(item, count, Long::sum);
-        IO.println(counts);
+        IO.println(stock.add(item, count) + " in stock");
     }
 
-    boolean buy(String customer, Order order) {
-        byte[] key = KEYS.encode(new OrderKey(customer, Instant.now(), UUID.randomUUID()));
+    boolean buy(Order order) {
         return db.transact(
                 tx -> {
-                    Map<String, Long> counts = tx.asMap(stock, KeyCodec.ofString(), Codec.ofLong());
-                    long left = counts.getOrDefault(order.item(), 0L) - order.count();
-                    if (left < 0) {
+                    Long available = stock.in(tx).get(order.item());
+                    if (available == null || available < order.count()) {
                         return false;
                     }
-                    counts.put(order.item(), left);
-                    tx.put(orders, key, ORDERS.encode(order));
+                    stock.in(tx).put(order.item(), available - order.count());
+                    orders.in(tx).insert(order);
                     return true;
                 });
     }
@@ -78,7 +68,7 @@ public final class Shop {
                 String customer = "customer" + i;
                 threads.execute(
                         () -> {
-                            if (buy(customer, new Order(item, 1))) {
+                            if (buy(new Order(customer, item, 1))) {
                                 sold.incrementAndGet();
                             }
                         });
@@ -88,17 +78,13 @@ public final class Shop {
     }
 
     void history(String customer) {
-        Range newestTen = Range.prefix(KEYS.prefix(customer)).reversed().limit(10);
-        try (Cursor cursor = orders.scan(newestTen)) {
-            while (cursor.next()) {
-                IO.println(ORDERS.decode(cursor.value()));
-            }
-        }
+        var newestTen = orders.query(BY_CUSTOMER).equalTo(customer).reversed().limit(10);
+        newestTen.values().forEach(IO::println);
     }
 
     void crash() {
-        buy("ada", new Order("tea", 1));
-        buy("ada", new Order("tea", 2));
+        buy(new Order("ada", "tea", 1));
+        buy(new Order("ada", "tea", 2));
         Runtime.getRuntime().halt(0); // no close, no shutdown hooks
     }
 }

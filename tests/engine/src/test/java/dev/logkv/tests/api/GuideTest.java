@@ -5,69 +5,86 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Bucket;
 import dev.logkv.Codec;
-import dev.logkv.Cursor;
+import dev.logkv.DuplicateKey;
 import dev.logkv.Expiry;
+import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.Range;
+import dev.logkv.TypedBucket;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs the sample methods of the guides, and checks that the pages show them verbatim. */
 class GuideTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root"));
-    private static final Codec<Long> MONEY = Codec.ofLong();
+    private static final Index<User, String> BY_EMAIL =
+            Index.of("email", KeyCodec.ofString(), User::email).unique();
 
-    boolean transfer(LogKV db, Bucket accounts, byte[] from, byte[] to, long amount) {
+    record User(String email) {}
+
+    private final LogKV store = LogKV.inMemory();
+    private final TypedBucket<String, Long> accounts =
+            store.bucket("accounts", KeyCodec.ofString(), Codec.ofLong());
+    private final TypedBucket<String, User> users =
+            store.bucket(
+                    "users",
+                    KeyCodec.ofString(),
+                    Codec.ofNamedRecord(MethodHandles.lookup(), User.class),
+                    List.of(BY_EMAIL));
+    private final TypedBucket<Long, String> jobs =
+            store.bucket("jobs", KeyCodec.ofLong(), Codec.ofString());
+    private final TypedBucket<Long, String> claims =
+            store.bucket("claims", KeyCodec.ofLong(), Codec.ofString());
+
+    boolean transfer(LogKV db, String from, String to, long amount) {
         return db.transact(
-                transaction -> {
-                    byte[] payer = transaction.get(accounts, from);
-                    if (payer == null || MONEY.decode(payer) < amount) {
+                tx -> {
+                    Long balance = accounts.in(tx).get(from);
+                    if (balance == null || balance < amount) {
                         return false;
                     }
-                    transaction.put(accounts, from, MONEY.encode(MONEY.decode(payer) - amount));
-                    byte[] payee = transaction.get(accounts, to); // sees the put above
-                    long sum = payee == null ? amount : MONEY.decode(payee) + amount;
-                    transaction.put(accounts, to, MONEY.encode(sum));
+                    accounts.in(tx).put(from, balance - amount);
+                    accounts.in(tx).add(to, amount);
                     return true;
                 });
     }
 
-    boolean register(LogKV db, Bucket users, Bucket addresses, byte[] user, byte[] address) {
-        return db.transact(
-                transaction -> {
-                    if (transaction.get(addresses, address) != null) {
-                        return false; // already taken
-                    }
-                    transaction.put(addresses, address, user).put(users, user, address);
-                    return true;
-                });
+    boolean register(LogKV db, String name, User user) {
+        try {
+            db.update(
+                    tx -> {
+                        accounts.in(tx).putIfAbsent(name, 0L);
+                        users.in(tx).put(name, user);
+                    });
+            return true;
+        } catch (DuplicateKey e) {
+            return false; // another user has this email address
+        }
     }
 
-    byte @Nullable [] claim(LogKV db, Bucket jobs, Bucket claims, byte[] worker) {
+    Optional<Long> claim(LogKV db, String worker) {
+        Expiry term = Expiry.after(Duration.ofMinutes(5));
         return db.transact(
-                transaction -> {
-                    try (Cursor job = transaction.scan(jobs, Range.all())) {
-                        while (job.next()) {
-                            if (transaction.get(claims, job.key()) == null) {
-                                transaction.put(claims, job.key(), worker, Duration.ofMinutes(5));
-                                return job.key();
-                            }
-                        }
-                        return null;
-                    }
+                tx -> {
+                    Stream<Long> ids = jobs.in(tx).query().keys();
+                    var free = ids.filter(id -> claims.in(tx).get(id) == null).findFirst();
+                    free.ifPresent(id -> claims.in(tx).put(id, worker, term));
+                    return free;
                 });
     }
 
@@ -81,16 +98,9 @@ class GuideTest {
                 || leases.putIfAbsent(name, owner, term) == null;
     }
 
-    boolean rename(LogKV db, Bucket accounts, String from, String to) {
-        return db.transact(
-                transaction -> {
-                    var balances = transaction.asMap(accounts, KeyCodec.ofString(), MONEY);
-                    if (!balances.containsKey(from) || balances.containsKey(to)) {
-                        return false;
-                    }
-                    balances.put(to, balances.remove(from));
-                    return true;
-                });
+    @AfterEach
+    void close() {
+        store.close();
     }
 
     @Test
@@ -110,51 +120,30 @@ class GuideTest {
     }
 
     @Test
-    void rename_movesTheBalanceOnce() {
-        try (LogKV db = LogKV.inMemory()) {
-            db.put(bytes("a"), MONEY.encode(7L));
-            assertThat(rename(db, db, "a", "b")).isTrue();
-            assertThat(rename(db, db, "a", "c")).isFalse();
-            assertThat(db.get(bytes("b"))).isEqualTo(MONEY.encode(7L));
-        }
-    }
-
-    @Test
     void transfer_movesWhatIsThere() {
-        try (LogKV db = LogKV.inMemory()) {
-            db.put(bytes("a"), MONEY.encode(100L));
-            db.put(bytes("b"), MONEY.encode(5L));
-            assertThat(transfer(db, db, bytes("a"), bytes("b"), 60)).isTrue();
-            assertThat(transfer(db, db, bytes("a"), bytes("b"), 60)).isFalse();
-            assertThat(transfer(db, db, bytes("b"), bytes("b"), 60)).isTrue();
-            assertThat(db.get(bytes("a"))).isEqualTo(MONEY.encode(40L));
-            assertThat(db.get(bytes("b"))).isEqualTo(MONEY.encode(65L));
-        }
+        accounts.put("a", 100L);
+        accounts.put("b", 5L);
+        assertThat(transfer(store, "a", "b", 60)).isTrue();
+        assertThat(transfer(store, "a", "b", 60)).isFalse();
+        assertThat(transfer(store, "b", "b", 60)).isTrue();
+        assertThat(accounts.get("a")).isEqualTo(40L);
+        assertThat(accounts.get("b")).isEqualTo(65L);
     }
 
     @Test
     void register_addressIsTaken_isRefused() {
-        try (LogKV db = LogKV.inMemory()) {
-            Bucket users = db.bucket("users");
-            Bucket addresses = db.bucket("addresses");
-            assertThat(register(db, users, addresses, bytes("1"), bytes("a@b"))).isTrue();
-            assertThat(register(db, users, addresses, bytes("2"), bytes("a@b"))).isFalse();
-            assertThat(users.get(bytes("2"))).isNull();
-        }
+        assertThat(register(store, "a", new User("a@b"))).isTrue();
+        assertThat(register(store, "b", new User("a@b"))).isFalse();
+        assertThat(users.query().keys()).containsExactly("a");
+        assertThat(accounts.query().keys()).containsExactly("a");
     }
 
     @Test
     void claim_eachJobOnce() {
-        try (LogKV db = LogKV.inMemory()) {
-            Bucket jobs = db.bucket("jobs");
-            Bucket claims = db.bucket("claims");
-            jobs.put(bytes("1"), bytes("x"));
-            jobs.put(bytes("2"), bytes("y"));
-            for (byte[] expected : List.of(bytes("1"), bytes("2"))) {
-                assertThat(claim(db, jobs, claims, bytes("me"))).isEqualTo(expected);
-            }
-            assertThat(claim(db, jobs, claims, bytes("me"))).isNull();
+        for (long expected : List.of(jobs.insert("x"), jobs.insert("y"))) {
+            assertThat(claim(store, "me")).contains(expected);
         }
+        assertThat(claim(store, "me")).isEmpty();
     }
 
     @Test
@@ -167,14 +156,13 @@ class GuideTest {
                         ROOT.resolve(
                                 "tests/engine/src/test/java/dev/logkv/tests/api/GuideTest.java"));
         List<String> methods =
-                Pattern.compile("```java\\R((?:boolean|byte\\[\\]) .*?)```", Pattern.DOTALL)
+                Pattern.compile("```java\\R((?:boolean|Optional<Long>) .*?)```", Pattern.DOTALL)
                         .matcher(guide)
                         .results()
                         .map(GuideTest::inOneLine)
                         .toList();
-        assertThat(methods).hasSize(6);
-        assertThat(source.replaceAll("\\s+", " ").replace("byte @Nullable []", "byte[]"))
-                .contains(methods);
+        assertThat(methods).hasSize(5);
+        assertThat(source.replaceAll("\\s+", " ")).contains(methods);
     }
 
     private static String inOneLine(MatchResult shown) {
