@@ -250,7 +250,7 @@ final class Administration {
         }
         if (formatMax < view.placement().format()) {
             throw new IllegalStateException(
-                    "the cluster has been upgraded, and admits no node of an earlier release");
+                    "the cluster has been upgraded, and admits no node of an earlier release; upgrade the joining node");
         }
         if (isForwarded) {
             addMember(id, address, zone);
@@ -267,7 +267,7 @@ final class Administration {
             answering = Hello.of(peers.network(), address.forNodes()).id();
         } catch (RetryException e) {
             throw new RetryException(
-                    "the cluster does not reach the node where it is advertised: "
+                    "the cluster cannot reach the joining node at its advertised address: "
                             + e.getMessage());
         }
         if (!answering.equals(id) && !answering.isEmpty()) {

@@ -135,7 +135,7 @@ final class Bootstrap {
         if (given.isFallbackGiven() && !own.isEmpty() && !own.getFirst().equals(given.fallback())) {
             network.disconnect(own.getFirst().forNodes());
             throw new RetryException(
-                    "the peers name this node %s@%s; give the same to --advertise, or omit that"
+                    "--cluster-peers lists this node as %s@%s, which differs from --advertise; use the same address, or omit --advertise"
                             .formatted(own.getFirst().forClients(), own.getFirst().raftPort()));
         }
         var members = new LinkedHashMap<>(answers);
@@ -145,7 +145,7 @@ final class Bootstrap {
         }
         if (!silences.isEmpty()) {
             throw new RetryException(
-                    "no peer has one, and all must answer to found it: "
+                    "no peer belongs to a cluster yet; all peers must be reachable to create one: "
                             + String.join("; ", silences));
         }
         answers.forEach(this::checkIntent);
@@ -165,9 +165,9 @@ final class Bootstrap {
         if (address != null && (given.isFallbackGiven() || silences.isEmpty())) {
             return address;
         }
-        String advice = "if this node is not among the peers, give it --advertise";
+        String advice = "if this node is not listed in --cluster-peers, start it with --advertise";
         throw silences.isEmpty()
-                ? new RetryException("no peer's address leads to this node; " + advice)
+                ? new RetryException("none of the peer addresses belongs to this node; " + advice)
                 : new RetryException(
                         "this node may be one of the peers that do not answer ("
                                 + String.join("; ", silences)
@@ -183,14 +183,14 @@ final class Bootstrap {
     private void checkMayFound() {
         if (given.peers().size() == 1) {
             throw new RetryException(
-                    "a single peer founds none; list all of the first nodes, or start it once with --cluster-init");
+                    "cannot create a cluster with only one address in --cluster-peers; list all initial nodes, or start this node once with --cluster-init");
         }
         Request request = recentRequest();
         if (request != null) {
             throw new RetryException(
-                    "no peer has one, but the cluster "
+                    "no peer belongs to a cluster, but the cluster "
                             + request.cluster()
-                            + " still has a member at this address; add one of its running nodes to the peers, or stop them all");
+                            + " still has a member at this address; add one of its running nodes to --cluster-peers, or stop all its nodes");
         }
     }
 
@@ -218,7 +218,7 @@ final class Bootstrap {
     private void checkIntent(NodeAddress peer, Hello hello) {
         if (hello.state() == Hello.State.EMPTY && !hello.intent().equals(intent)) {
             throw new RetryException(
-                    "%s would found it as %s, but this node as %s"
+                    "settings differ: %s has %s, but this node has %s"
                             .formatted(peer.forClients(), hello.intent(), intent));
         }
     }
@@ -266,7 +266,7 @@ final class Bootstrap {
                 refusals.add(e.getMessage());
             }
         }
-        throw new RetryException("cannot join it yet: " + refusals.getFirst());
+        throw new RetryException("cannot join yet: " + refusals.getFirst());
     }
 
     private Identity start(Charter charter, NodeAddress own) throws IOException {

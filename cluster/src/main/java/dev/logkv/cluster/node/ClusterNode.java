@@ -145,7 +145,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public void start(Observer server) {
         observer = server;
-        resources.raft().onThreadDeath(cause -> fail("a thread of Raft has died", cause));
+        resources.raft().onThreadDeath(cause -> fail("a Raft thread has died", cause));
         // Otherwise a request would be queued, and yet fail, if no thread can start.
         chores.prestartAllCoreThreads();
         CompletableFuture.runAsync(shards::startStored, ticks).join();
@@ -317,7 +317,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 fail(
                         "shard 0 was recovered without this node",
                         new IllegalStateException(
-                                "the cluster lacks a split that this node has seen; keep its directory for the lost writes, and let it join with an empty one"));
+                                "the recovered cluster lacks a shard split that this node has applied; keep this node's directory, which may contain lost writes, and rejoin with an empty directory"));
             }
             problems.warn(
                     "ignoring version " + next.version() + " of the placement, which is invalid");
@@ -425,10 +425,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
                             .collect(Collectors.toSet()));
             if (!view.trustsClock()) {
                 problems.warn(
-                        "this node's clock differs from others' by more than 2 seconds, so it leads only if no other node can");
+                        "this node's clock differs from the other nodes' clocks by more than 2 seconds, so it becomes a leader only if no other node can");
             }
             if (view.fsyncs().millis() >= Topology.Member.SLOW_FSYNC_MILLIS) {
-                problems.warn("this node's disk is slow, so it leads only if no other node can");
+                problems.warn(
+                        "this node's disk is slow, so it becomes a leader only if no other node can");
             }
             shards.replicas().forEach(gossip::keepConnected);
             snapshots.closeIdle();

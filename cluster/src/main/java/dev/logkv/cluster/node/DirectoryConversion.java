@@ -106,7 +106,7 @@ final class DirectoryConversion {
             throw failure(e);
         } catch (LogKVException e) {
             throw new IllegalStateException(
-                    "cannot found a cluster in " + directory + ": " + e.getMessage(), e);
+                    "cannot create a cluster in " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -116,7 +116,7 @@ final class DirectoryConversion {
                 throw new IllegalStateException(
                         directory
                                 + " contains data, but a joining node gets all its data from the cluster."
-                                + " Use an empty directory, or found a cluster from this one with --cluster-init");
+                                + " Use an empty directory, or create a cluster from this directory with --cluster-init");
             }
             checkNotNested();
             checkNotForeign();
@@ -130,7 +130,7 @@ final class DirectoryConversion {
     private void convertStore(int shards, Consumer<LogKV> preparer) throws IOException {
         if (shards > 1) {
             throw new IllegalStateException(
-                    "the store in %s founds one shard, not %s. Omit --shards, or use an empty directory"
+                    "a cluster created from the store in %s has one shard, not %s. Omit --shards, or use an empty directory"
                             .formatted(directory, shards));
         }
         List<String> present = shardNames();

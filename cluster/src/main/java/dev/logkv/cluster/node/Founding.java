@@ -92,7 +92,7 @@ final class Founding {
         }
         directory.becomeMember(identity, placement);
         Problems.info(
-                "founded the cluster "
+                "created the cluster "
                         + identity.cluster()
                         + " with "
                         + shards

@@ -138,7 +138,7 @@ final class FoundingStores {
     static void checkHasNoLog(Path raft) throws IOException {
         if (RaftDirectory.hasLog(raft)) {
             throw new IllegalStateException(
-                    "%s is a Raft log, which may have writes that its store lacks. Use --cluster-recover on a member's directory, or delete the log"
+                    "%s is a Raft log, which may contain writes that are not in the shard's store. Use --cluster-recover on a member's directory, or delete the log to discard those writes"
                             .formatted(raft));
         }
     }
@@ -171,7 +171,7 @@ final class FoundingStores {
             cause = e;
         }
         throw new IllegalStateException(
-                "the store in %s has other data, or a newer release's, in the bucket '%s', which a cluster reserves. Move that data to another bucket"
+                "the store in %s has application data, or data from a newer release, in the bucket '%s', which is reserved for the cluster. Move that data to another bucket"
                         .formatted(path, Replica.STATE_BUCKET),
                 cause);
     }

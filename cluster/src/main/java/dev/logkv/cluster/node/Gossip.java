@@ -236,7 +236,9 @@ final class Gossip {
                 peers.network().disconnect(member.address().forNodes());
             }
             throw new RetryException(
-                    "the node " + Identity.shorten(theirs.id()) + " answers at its address");
+                    "the node "
+                            + Identity.shorten(theirs.id())
+                            + " now answers at this member's address");
         }
     }
 

@@ -146,15 +146,15 @@ public final class NodeOpener {
         if (recorded != null && settings.start() instanceof NodeSettings.Found) {
             throw new IllegalStateException(
                     directory
-                            + " already belongs to a member of a cluster; start it without --cluster-init. If that flag stayed, the node would found an empty cluster after losing its disk");
+                            + " already belongs to a member of a cluster; start it without --cluster-init. With that flag, the node would create a new, empty cluster if it lost its disk");
         }
         if (recorded != null && !recovers && !recorded.address().equals(settings.address())) {
             throw new IllegalStateException(
-                    "the other nodes know this one as "
+                    "the cluster knows this node as "
                             + recorded.address().forClients()
                             + " with Raft port "
                             + recorded.address().raftPort()
-                            + "; to change that, remove it from the cluster and let it join with an empty directory");
+                            + "; to change the address, remove the node from the cluster and rejoin with an empty directory");
         }
     }
 

@@ -94,7 +94,7 @@ final class Recovery {
             throws IOException {
         if (!recorded.cluster().toString().equalsIgnoreCase(cluster)) {
             throw new IllegalStateException(
-                    "%s belongs to the cluster %s, not to '%s'. Give that id to recover it; after a recovery, start the node without --cluster-recover"
+                    "%s belongs to the cluster %s, not to '%s'. To recover the cluster, pass its id to --cluster-recover; after a recovery, start the node without --cluster-recover"
                             .formatted(directory.root(), recorded.cluster(), cluster));
         }
         Stage stage = stage(directory, recorded);
@@ -200,7 +200,7 @@ final class Recovery {
         }
         if (!problems.isEmpty()) {
             throw new IllegalStateException(
-                    "cannot recover %s yet; %s. For each, copy the directory shards/N from a stopped survivor, or move a restored backup to shards/N/store. To start a shard empty, leave only a file shards/N/%s"
+                    "cannot recover %s yet; %s. For each of these shards, copy the directory shards/N from a stopped surviving node, or move a restored backup to shards/N/store. To start a shard empty, leave only a file shards/N/%s"
                             .formatted(directory.root(), String.join("; ", problems), ABANDONED));
         }
     }
@@ -262,7 +262,7 @@ final class Recovery {
                         shard
                                 + ": "
                                 + e.getMessage()
-                                + ". If this node has missed the split that made it, copy the directory shards/N from a stopped survivor. Otherwise move a restored backup to shards/N/store, or a 'logkv checkpoint' of its parent's store, which lacks all later writes",
+                                + ". If this node missed the split that created this shard, copy the directory shards/N from a stopped surviving node. Otherwise move a restored backup to shards/N/store, or a 'logkv checkpoint' of the parent shard's store, which lacks all writes since the split",
                         e);
             }
             crashPoint.run();

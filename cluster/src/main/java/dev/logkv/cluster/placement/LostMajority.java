@@ -59,7 +59,7 @@ public final class LostMajority {
             if (dropped.contains(placement.slots(other).first())
                     && reports.copies(other).stream().noneMatch(Report.Copy::isRunning)) {
                 throw new IllegalStateException(
-                        "that replica has missed a split, and also has the only data of shard "
+                        "the surviving replica has missed a split, and holds the only copy of the data of shard "
                                 + other
                                 + "; recover the whole cluster with 'logkv serve --cluster-recover'");
             }

@@ -85,7 +85,7 @@ public record Placement(
     public void checkUpgraded() {
         if (format() < 2) {
             throw new IllegalStateException(
-                    "this is possible once all nodes of the cluster are upgraded");
+                    "this operation is available once all nodes of the cluster are upgraded");
         }
     }
 
@@ -94,7 +94,7 @@ public record Placement(
         return settings.getOrDefault(ZONE_PREFIX + id, "");
     }
 
-    /** Returns whether another placement is one that a node with this one could run on. */
+    /** Returns whether {@code other} is a valid successor of this placement. */
     public boolean fits(Placement other) {
         return other.cluster.equals(cluster)
                 && other.replicas.size() >= replicas.size()

@@ -173,7 +173,7 @@ public final class Planner {
             }
             if (!repaired.isEmpty()) {
                 return current.name(lost)
-                        + " is silent; spare nodes take over its replicas of the shards "
+                        + " is not responding; spare nodes take over its replicas of the shards "
                         + repaired;
             }
         }
@@ -295,7 +295,7 @@ public final class Planner {
                             + shard
                             + " has no majority now, and may need the vote of "
                             + current.name(id)
-                            + "; start its nodes on their own directories");
+                            + "; restart the shard's nodes with their existing directories");
         }
     }
 

@@ -75,7 +75,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
             factory.init(trusted);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateException("cannot use the cluster's authorities", e);
+            throw new CertificateException("cannot use the cluster's CA certificates", e);
         }
     }
 }

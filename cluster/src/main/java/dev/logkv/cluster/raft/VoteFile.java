@@ -82,7 +82,8 @@ final class VoteFile {
         } else if (stored < marked) {
             long next = marked + 1;
             Problems.LOG.log(
-                    Level.WARNING, file() + " has lost its term; continuing in term " + next);
+                    Level.WARNING,
+                    file() + " has lost the current Raft term; continuing in term " + next);
             DurableFiles.replace(file(), ("term=" + next + "\nvotedFor=\n").getBytes(ISO_8859_1));
         }
     }

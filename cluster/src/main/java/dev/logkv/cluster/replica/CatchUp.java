@@ -181,10 +181,10 @@ final class CatchUp {
         if (result != before) {
             String reads =
                     switch (result) {
-                        case CURRENT -> "are current again";
+                        case CURRENT -> "are up to date again";
                         case BEHIND -> "are redirected until it has caught up";
                         case CUT_OFF ->
-                                "may be stale, because no leader of this release has answered within a second";
+                                "may be stale, because no leader answered within a second, or the leader runs an earlier release";
                     };
             Problems.logLater(
                     result == Freshness.CUT_OFF ? Level.WARNING : Level.INFO,

@@ -29,7 +29,7 @@ public final class DiskShare {
             throw new IllegalArgumentException(
                     String.format(
                             Locale.ROOT,
-                            "the disk bound is %,d bytes; a node needs %d MiB for each shard of its cluster, and the smallest has 1/%d of the slots",
+                            "the disk limit (--max-disk) of %,d bytes is too low; each shard needs at least %d MiB, and the smallest shard gets 1/%d of the limit",
                             bound,
                             BYTES_MIN >> 20,
                             shards));

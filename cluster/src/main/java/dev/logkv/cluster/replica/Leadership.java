@@ -164,7 +164,7 @@ final class Leadership {
                     Level.WARNING,
                     "shard "
                             + replica.shard()
-                            + ": most clocks were set back from "
+                            + ": the clocks of most nodes were set back from "
                             + Instant.ofEpochMilli(applied.millis())
                             + " to "
                             + Instant.ofEpochMilli(now)

@@ -199,7 +199,8 @@ public final class LocalShard {
             if (!isClosing() && !isSuperseded()) {
                 origin.discardClone();
                 DurableFiles.deleteTree(directory.root());
-                Problems.info(shard + ": deleted this node's replica, which has moved");
+                Problems.info(
+                        shard + ": deleted this node's replica, which has moved to another node");
             }
         } catch (IOException | InterruptedException e) {
             fail(e);
@@ -312,7 +313,7 @@ public final class LocalShard {
         replica.group().shortenElectionTimer();
         if (current.stalemate().step()) {
             setDefect(
-                    "it has missed a change of the voters or the founding, and no leader can be elected without it");
+                    "this replica has missed a membership change or the creation of the shard, and no leader can be elected without its vote");
         }
         current.retention().step(storeBytes, headroomBytes < ShardReplica.RESERVE_BYTES);
         current.leadership().step(defect != null);
@@ -385,7 +386,7 @@ public final class LocalShard {
             Report report = leader == null ? null : view.reports().last(leader.id());
             if (report != null && report.indexMin(shard.index()) > copying.index()) {
                 throw new RetryException(
-                        "the leader's log has moved past it, so the newer files follow");
+                        "the leader's log no longer reaches back to this snapshot; fetching the newer files next");
             }
         } catch (IOException | RuntimeException e) {
             if (copying.index() >= 0 || copying.equals(unfinished)) {

@@ -33,7 +33,7 @@ public final class LogReplay {
             }
         } catch (IOException e) {
             throw new IOException(
-                    "cannot read the Raft log after entry %s: %s. Copy the shard from another survivor, or delete %s to continue without the rest"
+                    "cannot read the Raft log after entry %s: %s. Copy the shard from another surviving node, or delete %s to continue without the remaining entries"
                             .formatted(
                                     store.applied().index(), Problems.rootMessage(e), raft.root()),
                     e);

@@ -62,7 +62,7 @@ final class Origin {
             Problems.LOG.log(
                     Level.WARNING,
                     shard
-                            + " was recovered from another node. This node's former replica may have writes that were lost then; it stays in "
+                            + " was recovered from another node. This node's former replica may contain writes that the recovery lost; it is kept in "
                             + target
                             + " until you delete it");
         }

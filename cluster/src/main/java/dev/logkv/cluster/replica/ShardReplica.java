@@ -258,7 +258,8 @@ public final class ShardReplica implements Replica {
         } catch (CompletionException _) {
             // reported below
         }
-        throw new RetryException(shard + " has no leader that reaches a majority");
+        throw new RetryException(
+                shard + " has no leader that can reach a majority of its replicas");
     }
 
     /** Returns whether this replica leads, and has applied the entries of earlier terms. */

@@ -209,7 +209,7 @@ final class SnapshotFetch {
     private void checkSpace(Path target) throws IOException {
         if (Files.getFileStore(target).getUsableSpace()
                 < totalBytes - progressBytes() + ShardReplica.RESERVE_BYTES) {
-            throw new RetryException("this node's disk has no room for it");
+            throw new RetryException("this node's disk has no room for the snapshot");
         }
     }
 
@@ -240,7 +240,7 @@ final class SnapshotFetch {
 
     private void checkCancelled() {
         if (isCancelled.getAsBoolean()) {
-            throw new RetryException("it is no longer needed");
+            throw new RetryException("the snapshot is no longer needed");
         }
     }
 }

@@ -81,7 +81,7 @@ public final class SnapshotSource {
         boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
         if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
-            throw new RetryException("it has no intact replica");
+            throw new RetryException("the source node has no intact replica");
         }
         if (!isCleared) {
             Voters.checkMayStartAfresh(view, replica, receiver);
@@ -89,7 +89,7 @@ public final class SnapshotSource {
         replica.replicaStore().sync();
         long index = replica.replicaStore().synced().index();
         if (index < Math.max(indexMin, 0)) {
-            throw new RetryException("its replica is behind");
+            throw new RetryException("the source node's replica is too far behind");
         }
         UUID id = UUID.randomUUID();
         Path directory = Files.createDirectories(root).resolve(id.toString());

@@ -92,7 +92,8 @@ final class Stalemate {
         try {
             replica.group().startVoting(voter);
         } catch (IOException e) {
-            throw new RetryException("cannot start to vote: " + Problems.rootMessage(e));
+            throw new RetryException(
+                    "cannot make this replica a voter: " + Problems.rootMessage(e));
         }
     }
 }

@@ -62,7 +62,8 @@ final class Voters {
         for (Voter voter : leader.group().configuration().voters()) {
             if (voter.id().equals(newcomer.id()) || voter.address().equals(newcomer.address())) {
                 var _ = change(view, leader, voter, false);
-                throw new RetryException("its former vote must be removed first");
+                throw new RetryException(
+                        "the node's previous replica must first be removed from the shard's voters");
             }
         }
     }

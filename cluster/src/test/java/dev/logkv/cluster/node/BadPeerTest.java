@@ -29,7 +29,7 @@ class BadPeerTest {
 
             assertRefused(
                     node, new NodeAddress("db_4", 1, 2), Encoder.FORMAT, "cannot connect to db_4");
-            assertRefused(node, unused, Encoder.FORMAT, "does not reach the node");
+            assertRefused(node, unused, Encoder.FORMAT, "cannot reach the joining node");
             assertRefused(node, node.address, Encoder.FORMAT, "has the address");
             assertRefused(node, new NodeAddress("127.0.0.1", 0, 2), Encoder.FORMAT, "malformed");
             assertRefused(node, unused, 1, "earlier release");

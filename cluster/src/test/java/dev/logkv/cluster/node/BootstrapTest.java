@@ -114,7 +114,7 @@ class BootstrapTest {
     void peer_thatIsAlone_foundsNothing() throws Exception {
         nodes = List.of(new TestNode(root));
 
-        assertWaitsBecause("a single peer founds none", () -> {});
+        assertWaitsBecause("cannot create a cluster with only one address", () -> {});
     }
 
     @Test
@@ -122,7 +122,7 @@ class BootstrapTest {
         nodes = List.of(new TestNode(root));
         advertised = new NodeAddress("localhost", 1, 2);
 
-        assertWaitsBecause("give the same to --advertise", () -> {});
+        assertWaitsBecause("which differs from --advertise", () -> {});
     }
 
     @Test
@@ -133,7 +133,8 @@ class BootstrapTest {
         Logger log = Logger.getLogger(Problems.LOG.getName());
         log.setFilter(
                 line -> {
-                    if (line.getMessage().contains("a single peer founds none")) {
+                    if (line.getMessage()
+                            .contains("cannot create a cluster with only one address")) {
                         test.interrupt();
                     }
                     return false;

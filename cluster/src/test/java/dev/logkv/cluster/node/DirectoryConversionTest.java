@@ -69,7 +69,7 @@ class DirectoryConversionTest {
 
         assertThatThrownBy(() -> DirectoryConversion.forFounding(root, 0, refuse))
                 .hasMessage("uses database 3");
-        assertRefused(root, 2, "founds one shard, not 2");
+        assertRefused(root, 2, "has one shard, not 2");
         try (LogKV _ = LogKV.open(root)) {
             assertRefused(root, 1, "by this process");
         }
@@ -104,7 +104,7 @@ class DirectoryConversionTest {
         createStore(store(root.resolve("plain"), 0));
         LogKV.open(store(root.resolve("plain"), 1)).close();
 
-        assertRefused(root.resolve("reserved"), 0, "which a cluster reserves");
+        assertRefused(root.resolve("reserved"), 0, "which is reserved for the cluster");
         assertRefused(root.resolve("plain"), 0, "was never a shard");
     }
 

@@ -47,7 +47,7 @@ class SingleNodeTest {
             assertThatThrownBy(() -> node.start(new NodeSettings.Found(1)))
                     .hasMessageContaining("start it without --cluster-init");
             assertThatThrownBy(new TestNode(node.directory)::restart)
-                    .hasMessageContaining("the other nodes know this one as");
+                    .hasMessageContaining("the cluster knows this node as");
         }
     }
 
