@@ -74,7 +74,7 @@ class ShardFunctionsTest {
         node.cluster().setLeader(1, SELF);
 
         node.expect("FCALL f 1 c", "-ERR Function not found");
-        assertThat(node.run("FUNCTION LIST")).contains("different libraries");
+        assertThat(node.run("FUNCTION LIST")).contains("different function libraries");
         assertThat(load("return 1")).startsWith("-UNKNOWN").endsWith("already exists");
         node.expect("FCALL f 1 c", ":1");
         assertThat(node.client().list("FUNCTION", "LIST")).hasSize(1);

@@ -31,15 +31,15 @@ record ClusterOptions(
     ClusterOptions {
         if (shards != null && member != null) {
             throw new IllegalArgumentException(
-                    "a node either founds a cluster or joins one, not both");
+                    "a node either creates a cluster or joins one, not both");
         }
         if (!peers.isEmpty() && (shards != null || member != null)) {
             throw new IllegalArgumentException(
-                    "a node with peers founds or joins their cluster by itself");
+                    "a node with a list of peers creates or joins their cluster automatically; do not also set an option to create or join one");
         }
         if (lostCluster != null && (shards != null || member != null)) {
             throw new IllegalArgumentException(
-                    "a node that recovers a cluster neither founds nor joins one");
+                    "a node that recovers a cluster cannot also create or join one");
         }
         checkSentinel(sentinelName, shards == null ? peerShards : shards);
     }

@@ -62,7 +62,7 @@ final class NodeCertificate {
     static void checkRenewed(Credentials current, Credentials renewed, Topology topology) {
         if (trustsItself(current) && !trustsItself(renewed)) {
             throw new IllegalArgumentException(
-                    "the new cluster certificate has no valid chain to the cluster's authorities");
+                    "the new cluster certificate has no valid chain to the cluster's CA certificates");
         }
         Topology.Member self = topology.member(topology.self());
         if (self != null) {

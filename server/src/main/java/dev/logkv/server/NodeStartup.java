@@ -99,7 +99,7 @@ final class NodeStartup {
             // Serving an empty store in the place of a node with a wiped disk would mislead
             // clients.
             throw new IllegalArgumentException(
-                    "%s does not belong to a cluster, but the options are a node's; found a cluster or join one"
+                    "%s does not belong to a cluster, but cluster options are set; create a cluster or join one"
                             .formatted(directory));
         }
         return Optional.empty();
@@ -143,7 +143,7 @@ final class NodeStartup {
         InetSocketAddress clients = options.address();
         if (clients.getPort() == 0) {
             throw new IllegalArgumentException(
-                    "the port is 0, but a node needs a fixed one, which other nodes tell clients");
+                    "the port is 0, but a cluster node needs a fixed port, because other nodes redirect clients to it");
         }
         if (host() == null && given.peers().isEmpty() && clients.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException(

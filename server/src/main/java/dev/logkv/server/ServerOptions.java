@@ -398,7 +398,7 @@ public final class ServerOptions {
                 throw new IllegalArgumentException(
                         String.format(
                                 Locale.ROOT,
-                                "the disk bound is %,d bytes; must be 0 (none) or at least %d MiB",
+                                "the disk limit is %,d bytes; must be 0 (none) or at least %d MiB",
                                 bytes,
                                 DISK_BYTES_MIN >> 20));
             }

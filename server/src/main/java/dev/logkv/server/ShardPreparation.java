@@ -64,7 +64,7 @@ final class ShardPreparation {
                     System.Logger.Level.WARNING,
                     String.format(
                             Locale.ROOT,
-                            "values larger than %,d bytes, which is about what one command can write in a cluster: %,d, such as %s. They can be read and deleted, but not written again at that size",
+                            "some values exceed %,d bytes, about the most that one command can write in a cluster (%,d found, such as %s). They can be read and deleted, but not written again at that size",
                             VALUE_BYTES_MAX,
                             largeValues,
                             String.join(", ", examples)));

@@ -131,7 +131,7 @@ class NodeLifecycleTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains(": 1, such as", "'video' in the bucket 'files'");
+                .contains("(1 found, such as", "'video' in the bucket 'files'");
     }
 
     private static void fill(LogKV store, String... commands) {

@@ -96,7 +96,7 @@ class NodeStartupTest {
 
     @Test
     void newNode_withAnUnusableAddress_isRefused() {
-        refuses(founder().port(0), "needs a fixed one");
+        refuses(founder().port(0), "needs a fixed port");
         refuses(founder().port(55_536), "would be 65536");
         refuses(founder().port(7001).raftPort(7001), "must differ");
         refuses(founder().port(7001).httpPort(17_001), "Raft port is 17001");
@@ -104,7 +104,9 @@ class NodeStartupTest {
         refuses(founder().join("db1", 6379), "not both");
         refuses(founder().advertise("db_4"), "cannot connect to");
         refuses(founder().advertise("127.0.0.400"), "cannot connect to");
-        refuses(founder().clusterPeers(List.of("db1:6379"), 1), "by itself");
+        refuses(
+                founder().clusterPeers(List.of("db1:6379"), 1),
+                "creates or joins their cluster automatically");
         assertThatThrownBy(() -> founder().clusterInit(257)).hasMessageContaining("shards is 257");
         assertThatThrownBy(() -> founder().advertise("::"))
                 .hasMessageContaining("cannot advertise");

@@ -337,7 +337,7 @@ public final class StoreAdmin {
         for (String shard : fileSystem.subdirectories(shards)) {
             if (fileSystem.isDirectory(shards.resolve(shard).resolve("store"))) {
                 throw new LogKVException.Io(
-                        "%s has the restored shards of a cluster, and is not a store. Found the cluster with 'logkv serve %s --cluster-init'"
+                        "%s has the restored shards of a cluster, and is not a store. Create the cluster with 'logkv serve %s --cluster-init'"
                                 .formatted(directory, directory),
                         null);
             }

@@ -284,7 +284,7 @@ final class StoreRepair {
             return holds.read(name);
         } catch (IOException | LogKVException unreadable) {
             report.note(
-                    "the hold '%s' is unreadable: set --keep-log (Backup.keepLog) again"
+                    "the hold '%s', which retains the log for backups, is unreadable: set --keep-log (Backup.keepLog) again"
                             .formatted(name));
             return null;
         }

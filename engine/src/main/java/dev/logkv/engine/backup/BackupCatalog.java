@@ -74,7 +74,8 @@ final class BackupCatalog {
                 return found.head();
             }
         }
-        throw new IOException("its head changes faster than it can be read");
+        throw new IOException(
+                "the repository's head (its list of backups) changes too often to be read; try again");
     }
 
     /** Returns why the last {@link #load} has had to rebuild the head, or null if it has not. */
@@ -182,7 +183,8 @@ final class BackupCatalog {
     void claim(Head.Claim claim) throws IOException {
         for (int attempt = 0; !isWriter; attempt++) {
             if (attempt == HeadChain.ATTEMPTS_MAX) {
-                throw new IOException("its head changes faster than it can be taken over");
+                throw new IOException(
+                        "cannot take over the repository, because another writer keeps changing its head (its list of backups)");
             }
             Head found = attempt == 0 ? loaded() : load();
             Head next = claim.apply(found).claimed();
@@ -236,7 +238,7 @@ final class BackupCatalog {
             if (known != null && !store.isListed(name(entry))) {
                 backups.put(entry.getKey(), upload(known));
                 store.warnings.add(
-                        "%s was missing or archived in %s, and is replaced"
+                        "%s was missing or archived in %s, and has been uploaded again"
                                 .formatted(name(entry), store.storage().location()));
             }
         }

@@ -369,7 +369,7 @@ final class BackupFollower implements AutoCloseable {
         if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
             warnings()
                     .add(
-                            "the %s objects in %s take half of the heap; shorten the retention, or enlarge the heap"
+                            "tracking the %s objects in %s takes half of the heap; shorten the retention, or enlarge the heap"
                                     .formatted(chunks, places.site().text()));
         }
         if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
@@ -412,7 +412,7 @@ final class BackupFollower implements AutoCloseable {
             String loss =
                     missing == 0
                             ? null
-                            : "%s objects that only earlier points in time need are missing or archived in %s; 'logkv backups --verify' names them"
+                            : "%s objects are missing or archived in %s; only restores to earlier points in time need them. 'logkv backups --verify' lists them"
                                     .formatted(missing, places.site().text());
             if (loss != null && !loss.equals(olderLoss)) {
                 warnings().add(loss);

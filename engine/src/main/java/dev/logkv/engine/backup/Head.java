@@ -190,7 +190,8 @@ record Head(
         MemorySegment header = MemorySegment.ofArray(bytes);
         if (bytes.length >= Envelope.BYTES
                 && !Envelope.isOfKind(header, Envelope.KIND_BACKUP_HEAD)) {
-            throw new LogKVException.Corruption(name(number), 0, "it is not a head");
+            throw new LogKVException.Corruption(
+                    name(number), 0, "it is not the head of a backup repository");
         }
         Envelope.check(
                 header, name(number), Envelope.KIND_BACKUP_HEAD, VERSION, HEADER_BYTES, number);

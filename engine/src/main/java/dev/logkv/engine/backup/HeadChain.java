@@ -130,7 +130,8 @@ final class HeadChain {
                 return true;
             }
         }
-        throw new IOException("its head changes faster than it can be read");
+        throw new IOException(
+                "the repository's head (its list of backups) changes too often to be read; try again");
     }
 
     private long readHint() throws IOException {
@@ -243,7 +244,8 @@ final class HeadChain {
             }
             losses++;
             objects.warnings.add(
-                    "the head of %s was lost, and is replaced".formatted(storage.location()));
+                    "the head of %s (its list of backups) was lost, and has been written again"
+                            .formatted(storage.location()));
         }
         pending = null;
         advanceTo(next);
@@ -299,7 +301,7 @@ final class HeadChain {
     private LogKVException.Locked fenced() {
         isFenced = true;
         return new LogKVException.Locked(
-                "another writer has taken over the backups in %s, so this one is fenced off"
+                "another writer has taken over the backups in %s, so this writer is fenced off"
                         .formatted(storage.location()),
                 null);
     }

@@ -166,7 +166,7 @@ record Ownership(
                 !newest.storeId().equals(store.id.storeId()) && place.isSamePlace(store.location);
         if (!(isRestoredLater || isRepaired) || contents.backups().stream().anyMatch(this::isOwn)) {
             throw new IllegalArgumentException(
-                    "%s does not continue the newest backup in %s, which is of %s. Restore that backup, or if this store is the right one, %s"
+                    "%s does not continue the newest backup in %s, which was made from %s. Restore that backup, or if this store is the right one, %s"
                             .formatted(store.location.path(), repository, place.text(), ADOPT));
         }
     }
@@ -202,7 +202,7 @@ record Ownership(
                 || (!found.isOf(own.cluster()) && !found.cluster().equals(seen.cluster()))) {
             throw new IllegalArgumentException(
                     repository
-                            + " has the backups of another cluster or store, so this one is fenced off. Restore them, or use a new repository. If this cluster is the right one, start its nodes once with --backup-adopt (Backup.adopting)");
+                            + " has the backups of another cluster or store, so this cluster is fenced off. Restore those backups, or use a new repository. If this cluster is the right one, start its nodes once with --backup-adopt (Backup.adopting)");
         }
         return found.ledBy(own, replica.node);
     }
@@ -401,7 +401,7 @@ record Ownership(
                                     || first.isCopyOf(others.get(series.location())));
             if (series.first() < own.first() && (original.number() > own.first() || isCopy)) {
                 throw new IllegalArgumentException(
-                        "the store to restore is ambiguous: %s may belong to a copy, and the original's newest is %s. Restore a backup by its number, or choose a timeline with --line (Backup.inLine). If the copy has replaced the original, %s"
+                        "the store to restore is ambiguous: %s may belong to a copy, and the newest backup of the original store is %s. Restore a backup by its number, or choose a timeline with --line (Backup.inLine). If the copy has replaced the original, %s"
                                 .formatted(
                                         text(chosen, contents), text(original, contents), ADOPT));
             }
@@ -424,6 +424,6 @@ record Ownership(
 
     static LogKVException.Locked fencedOff() {
         return new LogKVException.Locked(
-                "another writer has taken over, so this one is fenced off", null);
+                "another writer has taken over the repository, so this writer is fenced off", null);
     }
 }

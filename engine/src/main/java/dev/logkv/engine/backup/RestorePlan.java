@@ -193,7 +193,7 @@ record RestorePlan(
             nearest.add("the nearest later point is " + later);
         }
         if (nearest.isEmpty()) {
-            nearest.add("all of their times are out of order or in the future");
+            nearest.add("all their timestamps are out of order or in the future");
         }
         return "the backups do not cover %s: %s".formatted(name, String.join(", ", nearest));
     }

@@ -171,8 +171,7 @@ final class TimeSearch {
         if (!bounds.crossings().isEmpty()) {
             throw new IllegalArgumentException(
                     ("%s is ambiguous: the clock of the store or of its backups was"
-                                    + " wrong around then. In timeline %s it passes that time at the"
-                                    + " sequence numbers %s; restore to a sequence number, or restore a"
+                                    + " wrong around then. In timeline %s, the clock passes that time at the sequence numbers %s; restore to a sequence number, or restore a"
                                     + " backup by its number")
                             .formatted(
                                     time(),

@@ -87,7 +87,7 @@ public final class FeedHold {
         }
         if (!stored.equals(hold) && !stored.equals(attempted)) {
             throw FeedLosses.because(
-                    "another consumer has moved this feed, or the store's files were replaced",
+                    "another consumer has changed this feed's position, or the store's files were replaced",
                     hold.from().nextSequence());
         }
         hold = stored;

@@ -78,7 +78,7 @@ public final class NamedFeeds {
     public void checkNew(String name) throws IOException {
         if (find(name) != null) {
             throw FeedLosses.because(
-                    "feed '%s' followed the store that this one was restored, repaired or copied from, and is lost until it is dropped"
+                    "feed '%s' belongs to the store from which this store was restored, repaired or copied, and cannot be used until it is dropped"
                             .formatted(name),
                     1);
         }

@@ -83,7 +83,9 @@ public final class FileFailure {
         }
         if (failure instanceof FileAlreadyExistsException) {
             return caused(
-                    failure, new FileAlreadyExistsException(file, other, "this already exists"));
+                    failure,
+                    new FileAlreadyExistsException(
+                            file, other, "the file or directory already exists"));
         }
         String help = help(failure);
         return help == null ? failure : caused(failure, new FileSystemException(file, other, help));

@@ -518,7 +518,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
         }
         if (converting == null || sequence <= run.earlier()) {
             throw new IllegalStateException(
-                    "this change precedes a migration of bucket '%s'; only the function of the last one can convert it, so restart the feed from a snapshot"
+                    "this change precedes a migration of bucket '%s'; only the function of the latest migration is available to convert changes, so restart the feed from a snapshot"
                             .formatted(name()));
         }
         return converting;

@@ -137,7 +137,7 @@ final class Conversion<K, V> {
             return convert(record.value());
         } catch (RuntimeException e) {
             throw new IllegalStateException(
-                    "migration %s of bucket '%s' has failed on the record %s after its trial: %s; correct its function, and open the bucket again"
+                    "migration %s of bucket '%s' has failed on the record %s after its dry run succeeded: %s; correct its function, and open the bucket again"
                             .formatted(
                                     migration.number(),
                                     target.bucket,

@@ -102,8 +102,7 @@ final class IndexCheck {
                             all.get(i).name(),
                             String.format(
                                     Locale.ROOT,
-                                    "%s does not match the records: its %,d entries are not the"
-                                            + " %,d that they require",
+                                    "%s does not match the records: its %,d entries differ from the %,d entries that the records require",
                                     all.get(i).declared(),
                                     stored.entries,
                                     wanted.entries));

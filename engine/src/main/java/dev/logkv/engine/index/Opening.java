@@ -78,7 +78,7 @@ final class Opening<K, V> {
         CodecRow row = codecs.row();
         if (history != null && history.migration() > latest) { // even if its codecs fit
             throw new IllegalArgumentException(
-                    "bucket '%s' has had migration %s, which this program lacks; pass it, or convert the records back with a later one"
+                    "bucket '%s' has had migration %s, which this program lacks; pass that migration, or convert the records back with a later migration"
                             .formatted(name, history.migration()));
         }
         if (history == null ? latest > 0 && bucket.writable().first() != null : isDue(history)) {
@@ -119,7 +119,7 @@ final class Opening<K, V> {
                 migrations.stream().filter(each -> each.number() > had).findFirst().orElseThrow();
         if (due.oldCodec() == null) {
             throw new IllegalArgumentException(
-                    "bucket '%s' has not had migration %s; first open it with a release that has its function"
+                    "bucket '%s' has not had migration %s; first open it with a release of the program that has this migration's function"
                             .formatted(name, due.number()));
         }
         var conversion = new Conversion<>(codecs, due);
@@ -197,7 +197,7 @@ final class Opening<K, V> {
                     decoded++;
                     if (!Arrays.equals(again, cursor.key())) {
                         throw new IllegalArgumentException(
-                                "the key codec does not find it by its key");
+                                "the key codec does not encode the decoded key back to the stored bytes");
                     }
                 } catch (RuntimeException e) {
                     refusal =

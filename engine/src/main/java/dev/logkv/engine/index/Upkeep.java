@@ -88,7 +88,7 @@ final class Upkeep {
                 return terms(index);
             } catch (RuntimeException e) {
                 throw new IllegalStateException(
-                        "%s cannot take the record %s: %s"
+                        "%s cannot index the record %s: %s"
                                 .formatted(index, index.codecs().show(key), e),
                         e);
             }

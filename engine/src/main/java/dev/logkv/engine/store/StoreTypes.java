@@ -54,7 +54,7 @@ final class StoreTypes implements Host {
                         if (buckets.revoke(bucket)) {
                             parts.events()
                                     .warn(
-                                            "a write to '%s' bypasses its indexes. Its program rebuilds them at its next start, which fails if the write violates one",
+                                            "a write to '%s' bypasses its indexes. The application rebuilds them at its next start, which fails if the write violates an index",
                                             bucket);
                         }
                     });

@@ -53,7 +53,7 @@ public final class SupervisedTask {
 
     LogKVException.Io explain(Throwable shortage) {
         return new LogKVException.Io(
-                "the background task '%s' cannot run, because the process is out of memory or threads (%s); the store resumes by itself when that ends"
+                "the background task '%s' cannot run, because the process is out of memory or threads (%s); the store resumes automatically once they are available again"
                         .formatted(name, shortage),
                 shortage);
     }

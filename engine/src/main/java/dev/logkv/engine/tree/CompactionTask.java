@@ -361,7 +361,7 @@ public final class CompactionTask implements Task {
             if (!isSettled) {
                 events.warn(
                         "the compaction of %s has left deleted values in the value log, because the"
-                                + " disk is too full to copy the others: free some disk space and"
+                                + " disk is too full to relocate the live values: free some disk space and"
                                 + " compact again",
                         context.directory().path());
             }

@@ -82,7 +82,7 @@ public final class Evolution {
                             || heir.equals(own)
                             || (isRemoved && heir.kind().equals(Schema.REMOVED))
                     ? null
-                    : "%s was renamed to %s, and old records may still have it; keep it in the @FormerNames of that"
+                    : "%s was renamed to %s, and old records may still have it; keep the old name in the @FormerNames of the renamed component"
                             .formatted(place, name);
         }
         String ownTag = own.tag();
@@ -99,7 +99,7 @@ public final class Evolution {
                 return place + " has moved, but is stored by its position; keep the order";
             }
             if (own != null && !isRollback && stored.notes().containsKey(Schema.EARLIER)) {
-                return "%s may still be stored where %s is declared; declare it again, before that"
+                return "%s may still be stored where %s is declared; declare the former component again, before the latter"
                         .formatted(place, own.label());
             }
         }

@@ -136,7 +136,7 @@ public final class KeyOrder<T> {
                 || leaves.size() != 1
                 || !leaves.getFirst().labeled("").equals(Schema.of("string"))) {
             throw new IllegalArgumentException(
-                    "startsWith needs a String for a text that is not mapped at the end of its components, but got %s for %s"
+                    "startsWith needs a String as its last component, for a key part with a plain (not mapped) string codec, but got %s for %s"
                             .formatted(Arrays.toString(components), schema.plain()));
         }
         Function<String, byte[]> continued =

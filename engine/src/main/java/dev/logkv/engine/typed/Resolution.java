@@ -219,7 +219,7 @@ public final class Resolution {
             throw new IllegalStateException(
                     "an element of a collection has the component "
                             + atRisk.values().iterator().next()
-                            + " of a later release, which a change of it would lose; declare that, or remove the element in a write that adds none");
+                            + " from a later release of the program, which would be lost if the element changed; declare that component, or remove the element in a write that adds no element");
         }
         if (!isList) {
             elements.sort(Arrays::compareUnsigned);

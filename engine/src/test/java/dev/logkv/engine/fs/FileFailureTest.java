@@ -38,7 +38,7 @@ class FileFailureTest {
                                 + "; create it first");
         assertThat(explained(new FileAlreadyExistsException("/data/LOCK")))
                 .isInstanceOf(FileAlreadyExistsException.class)
-                .hasMessage("/data/LOCK: this already exists");
+                .hasMessage("/data/LOCK: the file or directory already exists");
     }
 
     @Test

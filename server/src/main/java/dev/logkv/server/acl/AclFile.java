@@ -66,7 +66,8 @@ public final class AclFile {
     /** Returns null for a blank line or a comment. */
     private static @Nullable User parse(String line, CommandNames names) {
         if (line.matches("#\\p{XDigit}{64}(\\s.*)?")) {
-            throw new IllegalArgumentException("a hash must be on the line of its user");
+            throw new IllegalArgumentException(
+                    "a password hash must be on the same line as its user");
         }
         if (line.isEmpty() || line.startsWith("#")) {
             return null;

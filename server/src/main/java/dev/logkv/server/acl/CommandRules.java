@@ -50,7 +50,9 @@ final class CommandRules {
             rules.add(new Rule(allows, name, category));
         } else if (names.isWithArgument(name)) {
             throw new IllegalArgumentException(
-                    "'" + rule + "' denies a first argument, which can only be allowed");
+                    "'"
+                            + rule
+                            + "' denies a command for a specific first argument; such rules can only allow (+), not deny (-)");
         } else {
             throw new IllegalArgumentException(
                     "'" + rule + "' names no " + (name.startsWith("@") ? "category" : "command"));

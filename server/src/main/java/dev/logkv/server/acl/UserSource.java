@@ -88,6 +88,6 @@ public final class UserSource {
     private String exposure() {
         return "listening on "
                 + exposedAddress
-                + " requires a password or mutual TLS, because other machines can reach it; on a private network, --allow-no-password (allowNoPassword) lifts this";
+                + " requires a password or mutual TLS, because other machines can reach it; on a private network, --allow-no-password (allowNoPassword) removes this requirement";
     }
 }

@@ -187,7 +187,7 @@ public final class Gather {
             error =
                     wrote
                             ? PARTIAL + "; another replied: " + refusal
-                            : "TRYAGAIN this node's shards have different libraries. If that lasts, repeat the last change of them on every master";
+                            : "TRYAGAIN this node's shards have different function libraries. If this persists, repeat the last FUNCTION command that changed them on every master";
         }
     }
 

@@ -209,7 +209,7 @@ public final class Backups implements AutoCloseable {
         }
         return status.hasBackup()
                 ? "the backup is behind by "
-                : "the store is still being copied, so the backup lacks the writes of the last ";
+                : "the first backup of the store is still being copied, so the backup lacks the writes of the last ";
     }
 
     /** What happened before this node had the shard, such as a restore, does not count. */

@@ -155,7 +155,7 @@ public final class Diagnosis {
             return member.isStopping() ? "this node is stopping" : "this node's disk hangs";
         }
         if (shards.stream().allMatch(shard -> shard.leader() == null)) {
-            return "this node knows no leader";
+            return "this node does not know the leader of any shard";
         }
         List<Shard> behind =
                 select(
@@ -191,7 +191,7 @@ public final class Diagnosis {
         if (Math.abs(offset) > CLOCK_OFFSET_MILLIS_MAX) {
             add(
                     Kind.CLOCK,
-                    "the clock of %s is about %s s %s the others (beyond 2 s, a node leads only if no other can)"
+                    "the clock of %s is about %s s %s the others (a node that is off by more than 2 s becomes a leader only if no other node can)"
                             .formatted(
                                     member.address().forClients(),
                                     Math.round(Math.abs(offset) / 1e3),

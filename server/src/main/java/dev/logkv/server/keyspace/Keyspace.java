@@ -319,7 +319,7 @@ public final class Keyspace {
                 ? null
                 : "there are keys in the databases "
                         + used
-                        + ", and several shards have only database 0; move or delete those keys";
+                        + ", but a cluster with several shards supports only database 0; move or delete those keys";
     }
 
     /** Returns the number of keys in all databases. */

@@ -181,7 +181,7 @@ final class UndoLog implements Spill {
                 throw new Postponed(); // on the event loop, it may fit into one commit
             }
             throw CommandException.abort(
-                    "DISKFULL the disk has no room for so large a change; nothing was changed. Smaller deletes still work");
+                    "DISKFULL the disk has no room for a change of this size; nothing was changed. Smaller deletes still work");
         }
         try {
 

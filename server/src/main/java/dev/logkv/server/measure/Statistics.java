@@ -92,7 +92,7 @@ public final class Statistics {
         return latencies;
     }
 
-    /** Sets who learns of {@link #reportProgress}. */
+    /** Sets the progress listener. */
     public void onProgress(Runnable listener) {
         progressListener = listener;
     }

@@ -28,7 +28,7 @@ public final class DiskBound {
     public void setPolicy(EvictionPolicy newPolicy) {
         if (bytesMax == 0 && newPolicy != EvictionPolicy.NOEVICTION) {
             throw new IllegalArgumentException(
-                    "keys are never evicted without a disk bound; start the server with --max-disk");
+                    "keys are never evicted without a disk limit; start the server with --max-disk");
         }
         policy = newPolicy;
     }

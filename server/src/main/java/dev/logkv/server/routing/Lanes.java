@@ -181,10 +181,10 @@ public final class Lanes {
     /** Implements {@link Cluster.Observer#objectionToSplit}, on any thread. */
     @Nullable String objectionToSplit(Stores stores) {
         if (switchover != null) {
-            return "it serves Sentinel clients, which need one shard; move them to a cluster client, and restart it without --sentinel-name";
+            return "it serves Sentinel clients, which need one shard; switch them to a Redis Cluster client, and restart the node without --sentinel-name";
         }
         if (node.diskBound().bytesMax() != 0) {
-            return "a split would exceed its --max-disk for a while; restart it without that option until the splits are done";
+            return "a split would temporarily exceed its --max-disk; restart the node without that option until the splits are done";
         }
         return stores.objectionToSplit();
     }

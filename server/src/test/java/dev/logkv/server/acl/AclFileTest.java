@@ -98,11 +98,11 @@ class AclFileTest {
                 user a (>hunter2) => is in a selector, but not about commands
                 requirepass hunter2 => a line must be 'user NAME RULE ...'
                 user => a line must be
-                #(x) -flushall => a hash must be on the line of its user
+                #(x) -flushall => a password hash must be on the same line as its user
                 user a +gett => '+gett' names no command
                 user a -config|sett => '-config|sett' names no command
                 user a -@dangrous => '-@dangrous' names no category
-                user a -select|0 => can only be allowed
+                user a -select|0 => such rules can only allow
                 user a %X~k => not a known rule
                 user a db=1, => not a known rule
                 user a db=-1 => not a known rule

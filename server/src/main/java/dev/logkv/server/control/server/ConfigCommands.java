@@ -116,7 +116,8 @@ public final class ConfigCommands {
     /** A replicated change cannot be undone, so it cannot be atomic together with others. */
     private void replicate(Call call, Cluster cluster, String value) {
         if (call.count() > 4) {
-            throw new IllegalArgumentException("in a cluster, set it with a command of its own");
+            throw new IllegalArgumentException(
+                    "in a cluster, set this parameter in a separate CONFIG SET");
         }
         String classes = Settings.parseNotifications(value).setting();
         Execution.of(call)

@@ -62,7 +62,7 @@ final class LatencyReports {
             case COMMAND -> "A slow command delays every client. SLOWLOG GET names it.";
             case FAST_COMMAND ->
                     "Check for very large values, pauses of the garbage collector, a lack of CPU time, and total_inline_reads in INFO.";
-            case EXPIRE_CYCLE -> "If many keys expire together, spread their deadlines.";
+            case EXPIRE_CYCLE -> "If many keys expire together, spread out their expiry times.";
             case COMMIT ->
                     "Check the disk's latency and free space, and in a cluster the network and logkv cluster status.";
         };

@@ -107,7 +107,7 @@ public final class Settings {
 
     private static List<Setting> connections(Clients clients, Deployment deployment) {
         Limits limits = clients.limits();
-        String reason = "it follows from the size of the heap";
+        String reason = "it is derived from the heap size (-Xmx)";
         var settings = new ArrayList<Setting>();
         settings.add(
                 Setting.integer(

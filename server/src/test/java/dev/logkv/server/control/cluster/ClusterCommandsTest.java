@@ -106,7 +106,7 @@ class ClusterCommandsTest {
                 .isEqualTo("[databases, 1, appendfsync, always, cluster-enabled, yes]");
         assertThat(run("CONFIG SET notify-keyspace-events ?")).contains("Invalid event class");
         assertThat(run("CONFIG SET timeout 9 notify-keyspace-events KEA"))
-                .endsWith("in a cluster, set it with a command of its own");
+                .endsWith("in a cluster, set this parameter in a separate CONFIG SET");
         assertThat(run("CONFIG GET timeout")).isEqualTo("[timeout, 0]");
         assertThat(cluster.topology().settings()).isEmpty();
 

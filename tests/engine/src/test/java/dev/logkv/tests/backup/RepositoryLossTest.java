@@ -118,7 +118,8 @@ class RepositoryLossTest {
         site.run(backup, 12);
 
         assertThat(backup.status().problem()).isEmpty();
-        assertThat(backup.status().warning().orElseThrow()).contains("only earlier points in time");
+        assertThat(backup.status().warning().orElseThrow())
+                .contains("only restores to earlier points in time");
         backup.finish();
     }
 

@@ -501,7 +501,7 @@ class IndexTrustTest {
         users.put(1, user(null));
         var both = Users.open(db, List.of(byLength));
         assertThatThrownBy(() -> both.buildIndexes(ProgressListener.NONE))
-                .hasMessageContaining("cannot take the record '1'")
+                .hasMessageContaining("cannot index the record '1'")
                 .hasCauseInstanceOf(NullPointerException.class);
 
         both.put(1, user("a"));
