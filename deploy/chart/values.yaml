@@ -29,7 +29,7 @@ cluster:
   separateMachines: true
   # Spreads the pods evenly over zones, and tells each its zone. Adds a ClusterRole that reads Nodes.
   zones: false
-  # Runs only the first pod, which founds the cluster from its standalone store.
+  # Runs only the first pod, which creates the cluster from its standalone store.
   fromStandalone: false
 
 # TLS on the client and HTTP ports.

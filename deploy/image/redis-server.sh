@@ -15,7 +15,7 @@ fi
 if [ ! -w /data/store ] && { [ -e /data/store ] || [ ! -w /data ] ||
     [ -n "$(find /data -maxdepth 2 ! -readable \( -name '*.rdb' -o -name 'appendonly*' \) 2>/dev/null)" ]; }; then
     doas -n /usr/local/sbin/logkv-take-volume 2>/dev/null ||
-        echo "logkv: warning: user $(id -u) cannot take /data over from user $(stat -c %u /data)." \
+        echo "logkv: warning: user $(id -u) cannot take ownership of /data from user $(stat -c %u /data)." \
             "Run the container as that user, or change the owner of the volume's files" >&2
 fi
 

@@ -62,7 +62,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} can grow by less than a quarter."
+          summary: "{{ $labels.instance }} has disk space for less than 25% more data."
           description: Add space, or delete data.
           runbook: docs/operate/disk-full.md
 
@@ -72,7 +72,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps replying {{ $labels.code }}."
-          description: Check its disk, its disk bound and the size of the requests.
+          description: Check its disk, its --max-disk and the size of the requests.
           runbook: docs/operate/troubleshooting.md#errors-that-clients-get
 
       - alert: LogKVWritesStalled

@@ -10,7 +10,7 @@ if [ -f "$LOGKV_DIR/node/identity" ]; then
     fi
 elif [ "$ROLE" = founder ]; then
     if [ ! -d "$LOGKV_DIR" ]; then
-        echo "this volume has no store to found a cluster from" >&2
+        echo "this volume has no standalone store from which to create a cluster" >&2
         exit 2
     fi
     set -- --cluster-init "$@"

@@ -1,6 +1,6 @@
 {{- define "logkv.checkValues" }}
 {{- if gt (len (include "logkv.name" .)) 52 }}
-  {{- fail "the release's name is too long: a StatefulSet's has at most 52 characters" }}
+  {{- fail "the release's name is too long: a StatefulSet's name has at most 52 characters" }}
 {{- else if and .Values.tls.verifyClients (not .Values.tls.secret) }}
   {{- fail "tls.verifyClients needs tls.secret" }}
 {{- else if and .Values.restore.until (not .Values.restore.from) }}

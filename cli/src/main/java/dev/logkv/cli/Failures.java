@@ -133,7 +133,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             case LogKVException.Locked _ when failure.getCause() == null ->
                     said(
                             message
-                                    + "; close it there first, or if that is 'logkv serve', write with a Redis client, or use 'logkv compact --server'",
+                                    + "; close it there first. If 'logkv serve' has it open, write with a Redis client, or use 'logkv compact --server'",
                             ExitCodes.UNUSABLE);
             case LogKVException.ReadOnly _
                     when failure.getCause() instanceof LogKVException.Corruption ->

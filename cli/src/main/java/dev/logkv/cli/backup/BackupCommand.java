@@ -150,7 +150,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
         if (follow) {
             throw CommandFailure.usage(
-                    "--follow takes one shard, such as 'logkv backup %s %s --follow'; 'logkv serve --backup' follows all"
+                    "--follow backs up only one shard, as in 'logkv backup %s %s --follow'; 'logkv serve --backup' backs up all shards continuously"
                             .formatted(
                                     NodeLayout.store(node, shards.getFirst()),
                                     repository.shard(shards.getFirst()).location()));

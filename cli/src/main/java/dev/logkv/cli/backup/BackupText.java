@@ -35,7 +35,7 @@ public final class BackupText {
         }
         return Optional.of(
                 ("the repository has backups of %s copies of the store, and --keep applies to each: %s."
-                                + " If one has replaced the others, back it up once with --adopt")
+                                + " If one copy has replaced the others, back up that copy once with --adopt")
                         .formatted(
                                 newest.size(),
                                 newest.values().stream()

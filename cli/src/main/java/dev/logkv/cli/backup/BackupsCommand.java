@@ -127,7 +127,8 @@ public final class BackupsCommand implements Callable<Integer> {
     private boolean skips(Backup backup) {
         boolean lacksKey = ShardSurvey.lacksKey(backup);
         if (lacksKey) {
-            context.streams().say("omitting " + backup.location() + ", which needs another key");
+            context.streams()
+                    .say("omitting " + backup.location() + ", which needs another encryption key");
         }
         return lacksKey;
     }

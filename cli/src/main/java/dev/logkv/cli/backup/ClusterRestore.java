@@ -210,7 +210,8 @@ public final class ClusterRestore {
         Backup source = repository.shard(shard);
         if (ShardSurvey.lacksKey(source)) {
             uncovered = "wrong key for " + source.location();
-            news.accept("omitting %s, which needs another key".formatted(source.location()));
+            news.accept(
+                    "omitting %s, which needs another encryption key".formatted(source.location()));
             return;
         }
         if (source.isEmpty()) {
@@ -283,7 +284,7 @@ public final class ClusterRestore {
                 (shard, end) -> {
                     if (end.isBefore(limit)) {
                         news.accept(
-                                "the backup of shard %s ends at %s, long before that of another; its later writes are missing"
+                                "the backup of shard %s ends at %s, long before the backup of another shard; its later writes are missing"
                                         .formatted(shard, end));
                     }
                 });
@@ -308,7 +309,7 @@ public final class ClusterRestore {
             Part earlier = parent.endSlot() == slot && split != null ? before(parent, split) : null;
             if (earlier != null) {
                 news.accept(
-                        "the shard with the slots %s-%s has no backup of that time, so they are restored as of its split at %s"
+                        "the shard with the slots %s-%s has no backup for the requested time, so these slots are restored as of the split at %s"
                                 .formatted(slot, earlier.endSlot() - 1, split));
                 return earlier;
             }

@@ -69,8 +69,7 @@ final class FollowRun {
             if (told == 0) {
                 BackupText.warning(backup.list()).ifPresent(streams::say);
                 streams.say(
-                        "each backup grows until the next one starts; to restore the state"
-                                + " reported on a line below, use its sequence number");
+                        "new writes are added to the current backup until the next backup starts; to restore the state reported on a line below, use its sequence number");
             }
             told = made.number();
             streams.out().line(BackupText.summary(made, backup.location()));

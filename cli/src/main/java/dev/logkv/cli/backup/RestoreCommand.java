@@ -43,7 +43,7 @@ import picocli.CommandLine.ParentCommand;
             "To roll a store back, stop the program that uses it, restore into a new"
                     + " directory, and replace the old directory with it.",
             "The backups of a cluster node's shards are restored to TARGET/shards/N/store."
-                    + " 'logkv serve TARGET --cluster-init' then founds a new cluster."
+                    + " 'logkv serve TARGET --cluster-init' then creates a new cluster."
         },
         footer = {
             "",
@@ -106,7 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--allow-stale-slots",
             description =
-                    "If a cluster's shard has no backup, restore its slots as of its split, however long ago.")
+                    "If a cluster's shard has no backup, restore its slots as of the split that created it, however long ago.")
     private boolean allowsStaleSlots;
 
     @Mixin private QuietArgument quiet;
@@ -130,7 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
             restore(repository, target);
         } else if (isNumbered) {
             throw CommandFailure.usage(
-                    "each shard has its own numbers; restore one, such as 'logkv restore %s %s'"
+                    "backup, sequence and timeline numbers differ between shards; restore a single shard, as in 'logkv restore %s %s'"
                             .formatted(
                                     repository.shard(shards.getFirst()).location(),
                                     NodeLayout.store(target, shards.getFirst())));
@@ -142,7 +142,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!shards.isEmpty() && !quiet.isSet()) {
             context.streams()
                     .say(
-                            "next, found a cluster from these shards: logkv serve %s --cluster-init"
+                            "next, create a cluster from these shards: logkv serve %s --cluster-init"
                                     .formatted(BackupText.quoted(target)));
         }
         return ExitCodes.OK;
@@ -242,7 +242,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!others.isEmpty()) {
             context.streams()
                     .say(
-                            "restored from timeline %s; this sequence number also exists on others: %s"
+                            "restored from timeline %s; this sequence number also exists on other timelines: %s"
                                     .formatted(own, others));
         }
     }

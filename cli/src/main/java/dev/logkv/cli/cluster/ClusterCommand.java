@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
             RecoverCommand.class
         },
         description =
-                "Connects to the client port of any node. 'logkv serve' founds a cluster, and adds"
+                "Connects to the client port of any node. 'logkv serve' creates a cluster, and adds"
                         + " nodes to it, with --cluster-peers.",
         footer = {
             "",

@@ -93,7 +93,9 @@ final class ClusterConnection implements AutoCloseable {
         if (refusal.isAboutPassword()) {
             return "; check --password-file, --user and " + PasswordSource.VARIABLE;
         }
-        return refusal.code().equals("NOPERM") ? "; give a --user that may run it" : "";
+        return refusal.code().equals("NOPERM")
+                ? "; give a --user that is allowed to run this command"
+                : "";
     }
 
     /**

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Moves one replica or leader at a time while the cluster serves, until the nodes have"
                     + " about as much data, and as many leaders. Run it after adding nodes or splitting. All nodes must be up.",
-            "After Ctrl-C, the current move finishes by itself, and the same command continues."
+            "After Ctrl-C, the current move finishes in the background; run the same command again to continue."
         },
         footer = {"", "Examples:", "  logkv cluster rebalance --server db1:6379"})
 final class RebalanceCommand implements Callable<Integer> {

@@ -14,7 +14,7 @@ record Rebalancing(Watch watch, Streams streams) {
                 new InterruptReporter(
                         streams,
                         () ->
-                                "the current move finishes by itself, and the same command continues")) {
+                                "the current move finishes in the background; run the same command again to continue")) {
             return reporter.run(this::rebalance);
         }
     }

@@ -9,13 +9,13 @@ import picocli.CommandLine.Option;
 /** The {@code cluster recover} command: runs a {@link ShardRecovery}. */
 @Command(
         name = "recover",
-        header = "Restart a shard that has lost its majority for good.",
+        header = "Restart a shard that has permanently lost its majority.",
         sortOptions = false,
         description = {
             "The shard continues from its most advanced running replica, and the other shards keep"
                     + " serving. Writes that only the lost replicas had are lost, and writes that were never"
                     + " acknowledged may appear.",
-            "Make sure that the lost nodes are stopped, and not just cut off. Recover shard 0 first."
+            "Make sure that the lost nodes are stopped, and not just unreachable. Recover shard 0 first."
         },
         footer = {"", "Examples:", "  logkv cluster recover --shard 3 --yes --server db1:6379"})
 final class RecoverCommand implements Callable<Integer> {

@@ -44,7 +44,7 @@ record Removal(Watch watch, Streams streams) {
                 new InterruptReporter(
                         streams,
                         () ->
-                                "a removal that has begun continues, and the same command waits for it")) {
+                                "a removal that has begun continues in the background; run the same command again to wait for it")) {
             return reporter.run(() -> remove(member));
         }
     }

@@ -40,7 +40,7 @@ final class RemoveCommand implements Callable<Integer> {
                             + " cluster.")
     private boolean force;
 
-    @Option(names = "--cancel", description = "Keep a node whose removal has not finished.")
+    @Option(names = "--cancel", description = "Cancel an unfinished removal, and keep the node.")
     private boolean cancel;
 
     @Mixin private TimeoutArgument timeout;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
             "Halves the slots of the largest shard, until there are N shards. Both halves stay on"
                     + " the same nodes; 'logkv cluster rebalance' then spreads them. All nodes must be up."
                     + " Shards cannot be merged again.",
-            "After Ctrl-C, the current split finishes by itself, and the same command continues."
+            "After Ctrl-C, the current split finishes in the background; run the same command again to continue."
         },
         footer = {"", "Examples:", "  logkv cluster split --shards 8 --server db1:6379"})
 final class SplitCommand implements Callable<Integer> {
@@ -31,8 +31,7 @@ final class SplitCommand implements Callable<Integer> {
     @Option(
             names = "--yes",
             description =
-                    "Confirm the first split, which ends commands across hash slots, databases other"
-                            + " than 0, and Sentinel.")
+                    "Confirm the first split, which permanently disables commands across hash slots, databases other than 0, and Sentinel.")
     private boolean yes;
 
     @Mixin private TimeoutArgument timeout;

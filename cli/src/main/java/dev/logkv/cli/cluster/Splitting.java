@@ -24,7 +24,7 @@ record Splitting(Watch watch, Streams streams) {
                 new InterruptReporter(
                         streams,
                         () ->
-                                "the current split finishes by itself, and the same command continues")) {
+                                "the current split finishes in the background; run the same command again to continue")) {
             return reporter.run(() -> split(wanted));
         }
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         header = "Print the members and shards, with warnings.",
         sortOptions = false,
         description = {
-            "Shows the cluster as one node knows it, up to a few seconds late. A replica's lag is"
+            "Shows one node's view of the cluster, which may be a few seconds old. A replica's lag is"
                     + " the number of log entries that it is behind the leader.",
             "Healthy means that every replica keeps up, so that any one node may stop.",
             "The exit code is 0 if the cluster is healthy, 1 if there are warnings, and 4 if a"

@@ -52,7 +52,7 @@ public final class ReservedBuckets {
     public static void explainMiss(LogKV db, String bucket, Streams streams) {
         if (mayBeMeant(db, bucket)) {
             streams.say(
-                    "nothing found in the default bucket; this store's Redis keys are kept apart, so use 'logkv serve' and a Redis client for them");
+                    "nothing found in the default bucket; this store's Redis keys are stored in other buckets, so read them with 'logkv serve' and a Redis client");
         }
     }
 

@@ -49,9 +49,9 @@ final class RedisDirectives {
                     case "requirepass" -> "use 'password' or 'password-file'";
                     case "user", "rename-command", "acl-pubsub-default" ->
                             "define users and their commands in an 'acl-file'";
-                    case "maxmemory" -> "the data is on disk, so bound it with 'max-disk'";
+                    case "maxmemory" -> "the data is on disk, so limit its size with 'max-disk'";
                     case "appendfsync" ->
-                            "'sync yes' is like always, and the default like everysec";
+                            "use 'sync yes' for 'appendfsync always'; the default corresponds to everysec";
                     case "tls-cert-file" -> "use 'tls-cert'";
                     case "tls-key-file" -> "use 'tls-key'";
                     case "tls-ca-cert-file", "tls-auth-clients" ->
@@ -98,7 +98,9 @@ final class RedisDirectives {
             case "tls-port" -> value.equals("0") ? null : advice;
             case "appendfsync" -> value.matches("always|everysec|no") ? null : advice;
             case "min-replicas-to-write", "min-slaves-to-write" ->
-                    value.equals("0") ? null : "a cluster of 'cluster-peers' writes to a majority";
+                    value.equals("0")
+                            ? null
+                            : "use a cluster ('cluster-peers'), which commits every write on a majority of the replicas";
             case "port" -> value.matches("0+") ? "LogKV always listens on TCP; give a port" : null;
             case "databases" -> value.matches("[1-9]|1[0-6]") ? null : "LogKV has 16 databases";
             case "loadmodule" -> "LogKV has no modules";

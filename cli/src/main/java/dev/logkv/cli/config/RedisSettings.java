@@ -96,7 +96,8 @@ public final class RedisSettings {
             all.put(MAX_DISK, setting(MAX_DISK, size, memory.origin()));
             notes.add("'maxmemory' is applied as 'max-disk " + size + "', half of which is data");
         } else if (bytes > 0) {
-            notes.add("'maxmemory' has no effect: the data is on disk, and 'max-disk' bounds it");
+            notes.add(
+                    "'maxmemory' has no effect: the data is on disk, and 'max-disk' limits its size");
         } else if (evicts && settings.containsKey(POLICY) && !all.containsKey(MAX_DISK)) {
             all.remove(POLICY); // Redis would not evict either
             unnecessary.add(POLICY);

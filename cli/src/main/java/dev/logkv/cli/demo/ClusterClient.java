@@ -51,7 +51,7 @@ final class ClusterClient implements AutoCloseable {
                 return command.apply(connection);
             } catch (UncheckedIOException | ErrorReply e) {
                 if (!isTransient(e) || Pace.REAL.hasPassed(CALL_TIMEOUT, started)) {
-                    throw CommandFailure.unusable("the cluster does not serve: " + e.getMessage());
+                    throw CommandFailure.unusable("the cluster is unavailable: " + e.getMessage());
                 }
                 close();
                 node = nextNode(e);

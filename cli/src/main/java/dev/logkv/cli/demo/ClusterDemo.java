@@ -151,7 +151,7 @@ final class ClusterDemo {
                                 "writes resumed after",
                                 resumedNanos.isDone()
                                         ? Humanize.time(resumedNanos.join() - killedNanos.join())
-                                        : "none was left")
+                                        : "no writes were left")
                         .row(
                                 "acknowledged",
                                 Humanize.count(written.get() - count) + " more trades"));

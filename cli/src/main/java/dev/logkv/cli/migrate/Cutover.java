@@ -59,7 +59,7 @@ final class Cutover {
             throw CommandFailure.unusable(
                     "the cutover needs CLIENT PAUSE WRITE, but "
                             + refusal.reason()
-                            + "; with --no-pause, you stop the writers instead");
+                            + "; stop the writers yourself, and use --no-pause");
         }
         Optional<String> risk = failoverRisk();
         if (risk.isPresent()) {
@@ -112,7 +112,7 @@ final class Cutover {
                     return;
                 }
                 target.progress.warn(
-                        "the cutover waits, because it would pause writes for about %s; reduce the source's load"
+                        "the cutover is delayed, because it would pause writes for about %s; reduce the source's load"
                                 .formatted(Humanize.time(last.toNanos())));
             }
             last = reconciler.pass();
@@ -166,7 +166,7 @@ final class Cutover {
         }
         if (isComplete) {
             target.progress.say(
-                    "point the application at the target now. The source's writes stay paused for %s; stop it before then, or go back to it with CLIENT UNPAUSE"
+                    "point the application at the target now. The source's writes stay paused for %s; stop the source before then, or run CLIENT UNPAUSE on it to switch back"
                             .formatted(Humanize.clock(duration.toSeconds())));
         }
         return isComplete;

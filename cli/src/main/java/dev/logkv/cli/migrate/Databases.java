@@ -34,7 +34,8 @@ final class Databases {
         isSourceImplied = source == null && target != null;
         if (source != null || target != null) {
             if (!pairs.isEmpty()) {
-                throw CommandFailure.usage("--databases excludes a database number in a URL");
+                throw CommandFailure.usage(
+                        "--databases cannot be combined with a database number in a URL");
             }
             selection.put(
                     Objects.requireNonNullElse(source, 0), Objects.requireNonNullElse(target, 0));
@@ -46,7 +47,7 @@ final class Databases {
         Matcher pair = PAIR.matcher(text);
         if (!pair.matches()) {
             throw CommandFailure.usage(
-                    "--databases takes numbers, or pairs of the source's and the target's, as in 1,2:0");
+                    "--databases takes numbers, or SOURCE:TARGET pairs of numbers, as in 1,2:0");
         }
         int from = Integer.parseInt(pair.group(1));
         int to = pair.group(2) == null ? from : Integer.parseInt(pair.group(2));
@@ -113,7 +114,7 @@ final class Databases {
         }
         if (isSourceImplied) {
             throw CommandFailure.usage(
-                    "only the target's URL names a database, but the source has others than 0 (%s); select one in its URL, or use --databases instead"
+                    "only the target's URL names a database, but the source has keys in databases other than 0 (%s); select a database in the source's URL, or use --databases instead"
                             .formatted(omitted));
         }
         progress.warn("these databases of the source have keys and are not selected: " + omitted);

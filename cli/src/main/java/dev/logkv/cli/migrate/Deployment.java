@@ -112,7 +112,7 @@ final class Deployment implements AutoCloseable {
                             .members()
                             .containsValue(known.members().get(master))) {
                 throw CommandFailure.unusable(
-                        "the %s announces a master at %s, but from here that is a server outside its cluster"
+                        "the %s announces a master at %s, but from this machine, that address reaches a server outside the cluster"
                                 .formatted(side(), master));
             }
         }

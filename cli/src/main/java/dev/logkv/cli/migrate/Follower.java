@@ -137,7 +137,7 @@ final class Follower {
         progress.say(status.get());
         if (target.report.hasProblems()) {
             progress.warn(
-                    "the copy has the problems above, so the source will not be paused; to accept them, stop its writers and "
+                    "the copy has the problems above, so the source will not be paused; to accept these problems, stop the source's writers and "
                             + request.instruction());
         } else {
             progress.say("ready; for the cutover, " + request.instruction());

@@ -59,7 +59,8 @@ final class Libraries {
                 && of(target.deployment).stream()
                         .anyMatch(
                                 other -> name(other).equals(name) && !Arrays.equals(other, code))) {
-            throw new Refusal("the target has another of that name, which --replace overwrites");
+            throw new Refusal(
+                    "the target has a different library with this name; --replace overwrites it");
         }
         target.deployment.callMasters("FUNCTION", "LOAD", "REPLACE", code).forEach(Reply::check);
         copied.add(name);

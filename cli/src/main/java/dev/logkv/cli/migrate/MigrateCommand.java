@@ -32,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
         sortOptions = false,
         description = {
             "Each side may be Redis, Valkey or LogKV, standalone or a cluster. Copies the keys of"
-                    + " all or selected databases with their deadlines, functions, and LogKV's ordinary buckets. Then"
+                    + " all or selected databases with their expiry times, functions, and LogKV's ordinary buckets. Then"
                     + " reads both sides again and compares them.",
             "Without --follow, the source must be idle: stop its writers first. It is only read. The exit code is 1"
                     + " if anything was not copied or differs, if the source was written to or may be"
@@ -232,15 +232,16 @@ public final class MigrateCommand implements Callable<Integer> {
             throw CommandFailure.usage("--failover-disabled and --accept-refused need --follow");
         }
         if (pause != null && (noPause || pause.toSeconds() < 1)) {
-            throw CommandFailure.usage("--pause must be at least 1s, and excludes --no-pause");
+            throw CommandFailure.usage(
+                    "--pause must be at least 1s, and cannot be combined with --no-pause");
         }
         if (pattern == null ? overwrite || compare : overwrite && compare) {
             throw CommandFailure.usage(
-                    "--overwrite and --compare need --match, and exclude each other");
+                    "--overwrite and --compare need --match, and cannot be combined");
         }
         if (pattern != null && replace) {
             throw CommandFailure.usage(
-                    "--match excludes --replace, which empties the target; --overwrite replaces only the matching keys");
+                    "--match cannot be combined with --replace, which empties the target; --overwrite replaces only the matching keys");
         }
         if (pattern != null && (follow || isFile())) {
             throw CommandFailure.usage(

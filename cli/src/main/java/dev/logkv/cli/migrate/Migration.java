@@ -87,7 +87,7 @@ final class Migration implements AutoCloseable {
         }
         if (sourceIds.isEmpty() && targetIds.isEmpty()) {
             throw CommandFailure.unusable(
-                    "neither server has a run_id in INFO, so they might be the same one");
+                    "neither server has a run_id in INFO, so the source and the target might be the same server");
         }
         checkTarget();
         databases.checkOmitted(new Inventory(source).databases(), progress);
@@ -97,7 +97,7 @@ final class Migration implements AutoCloseable {
     void checkTarget() {
         target.checkAddresses();
         if (to.isReplica()) {
-            throw CommandFailure.usage("the target is a replica; name its master");
+            throw CommandFailure.usage("the target is a replica; give the URL of its master");
         }
         if (!to.isAtLeast(6, 2)) {
             throw CommandFailure.unusable("the target is older than Redis 6.2");
@@ -136,7 +136,7 @@ final class Migration implements AutoCloseable {
         report.clockShiftMillis = shift;
         if (shift != 0) {
             progress.warn(
-                    "the target's clock is %s %s the source's; deadlines are shifted to keep each time to live"
+                    "the target's clock is %s %s the source's; expiry times are shifted to keep each time to live"
                             .formatted(
                                     Humanize.clock(Math.round(Math.abs(shift) / 1e3)),
                                     shift > 0 ? "ahead of" : "behind"));

@@ -84,7 +84,8 @@ final class Replayer {
             throw Spool.failure(e);
         }
         if (offset() != offset) {
-            throw CommandFailure.unusable("the source's replication offset contradicts its stream");
+            throw CommandFailure.unusable(
+                    "the source's replication offset does not match its replication stream");
         }
         flush();
         currentNanos = reportedNanos;

@@ -95,7 +95,7 @@ public final class PasswordSource {
                         subject
                                 + " "
                                 + slip.problem()
-                                + "; a login needs exactly the same characters, so remove that unless it is meant");
+                                + "; a login needs exactly the same characters, so correct the password unless this is intended");
             }
         }
     }

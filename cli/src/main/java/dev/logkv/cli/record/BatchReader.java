@@ -187,7 +187,7 @@ public final class BatchReader implements Closeable {
         if (isAll == isBounded) {
             throw bad(
                     isAll
-                            ? "both bounds and 'all'"
+                            ? "'all' cannot be combined with 'prefix', 'from' or 'to'"
                             : "no range: give 'prefix', 'from' or 'to', or \"all\":true");
         }
         Range range = text.range(prefix, from, to);
@@ -202,7 +202,7 @@ public final class BatchReader implements Closeable {
     private boolean takeTrue(String name) throws BadRecordException {
         Member field = fields.remove(name);
         if (field != null && field.type() != JsonToken.VALUE_TRUE) {
-            throw bad("'" + name + "' is not true");
+            throw bad("'" + name + "' must be true or omitted");
         }
         return field != null;
     }

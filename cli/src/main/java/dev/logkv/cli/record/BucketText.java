@@ -283,7 +283,8 @@ public final class BucketText {
             return isBinary(field.bytes) && type.reads(field.bytes) ? field.bytes : null;
         }
         if (isCustom && field.source == Source.TEXT && !isBinary(field.bytes)) {
-            throw new IllegalArgumentException("only the program knows this codec");
+            throw new IllegalArgumentException(
+                    "the bucket uses a custom codec, which only its application has");
         }
         if ((field.source == Source.STRING || (field.source == Source.TEXT && isKey))
                 && HEX_DIGITS.matcher(field.text()).matches()) {

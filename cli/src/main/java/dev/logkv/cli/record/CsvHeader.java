@@ -67,7 +67,7 @@ record CsvHeader(List<String> names, int required) {
                                         Excerpt.of(name),
                                         looksLikeValues(names)
                                                 ? NO_HEADER
-                                                : "change one, or use --no-header --skip-lines "
+                                                : "rename one of them, or use --no-header --skip-lines "
                                                         + line));
             }
         }

@@ -175,7 +175,8 @@ public final class JsonlRecords implements RecordReader {
         }
         if (unused.contains("op") || unused.contains("commit")) {
             throw BadRecordException.withoutAdvice(
-                    place(), "a line of a batch; use 'logkv write' or 'logkv apply' for this file");
+                    place(),
+                    "this line belongs to a batch of operations; use 'logkv write' or 'logkv apply' for this file");
         }
         throw lines.bad(
                 unused.contains(name)

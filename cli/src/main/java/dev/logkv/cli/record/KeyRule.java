@@ -110,7 +110,7 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
 
     private String part(Supplier<String> place, int index, String value) throws BadRecordException {
         if (value.isBlank()) {
-            throw BadRecordException.at(at(place, index), "empty, but part of the key");
+            throw BadRecordException.at(at(place, index), "a key column must not be empty");
         }
         Form form = forms.isEmpty() ? null : forms.get(columns.get(index));
         if (form == null) {

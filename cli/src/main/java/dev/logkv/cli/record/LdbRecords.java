@@ -171,7 +171,8 @@ final class LdbRecords implements RecordReader {
     public List<String> remarks() {
         return hasEnded
                 ? List.of()
-                : List.of("a scan, which has no count to check that it is complete");
+                : List.of(
+                        "output of 'ldb scan', which has no key count to verify that it is complete");
     }
 
     @Override

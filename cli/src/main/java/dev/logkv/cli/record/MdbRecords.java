@@ -195,7 +195,7 @@ final class MdbRecords implements RecordReader {
         }
         if (!reordered.isEmpty()) {
             warnings.add(
-                    "keys now sort as bytes, not as integers or from their end: "
+                    "the keys of these databases now sort bytewise, not as integers or in reverse byte order: "
                             + Excerpt.list(reordered));
         }
         return warnings;

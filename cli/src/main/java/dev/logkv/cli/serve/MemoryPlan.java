@@ -56,7 +56,7 @@ record MemoryPlan(
     }
 
     String describe() {
-        return "memory of %s: up to %s of heap, %s of memtables, %s of replies%s, and about %s for the JVM"
+        return "memory plan for %s: up to %s of heap, %s of memtables, %s of replies%s, and about %s for the JVM"
                 .formatted(
                         Humanize.bytes(limit),
                         Humanize.bytes(heap),

@@ -84,7 +84,7 @@ final class NodeOptions {
         }
         if (given.has(CLUSTER_PEERS) && (given.has(CLUSTER_INIT) || given.has(JOIN))) {
             throw CommandFailure.usage(
-                    "--cluster-peers founds or joins a cluster by itself; omit --cluster-init and --join");
+                    "--cluster-peers creates or joins a cluster automatically; omit --cluster-init and --join");
         }
         if (given.has(CLUSTER_RECOVER)
                 && (given.has(CLUSTER_INIT) || given.has(JOIN) || !isMember)) {
@@ -110,7 +110,7 @@ final class NodeOptions {
                 && !given.has(CLUSTER_PEERS)
                 && !isMember) {
             throw CommandFailure.usage(
-                    "a node on all addresses needs --advertise HOST, at which clients and other nodes reach it");
+                    "a node that listens on all addresses needs --advertise HOST, at which clients and other nodes reach it");
         }
         if (!bind.isLoopbackAddress() && !given.has(CLUSTER_TLS_CA)) {
             throw CommandFailure.usage(

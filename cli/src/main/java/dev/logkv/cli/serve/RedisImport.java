@@ -63,7 +63,7 @@ final class RedisImport {
         }
         if (files.isEmpty()) {
             throw CommandFailure.unusable(
-                    "found %s, but none has the name that Redis would load; give --dbfilename or --appendfilename, or move them away to start empty"
+                    "found %s, but none has the name that Redis would load; give --dbfilename or --appendfilename, or move these files away to start empty"
                             .formatted(others));
         }
         ServerLog.info("loading the data of Redis from " + files);
@@ -95,14 +95,16 @@ final class RedisImport {
         Files.createDirectories(store.resolveSibling(""));
         try (FileChannel lock = FileChannel.open(receipt, CREATE, WRITE)) {
             if (lock.tryLock() == null || DiskStores.holdsStore(store)) {
-                throw CommandFailure.unusable("another server is loading it into " + store);
+                throw CommandFailure.unusable(
+                        "another server is loading Redis's files into " + store);
             }
             try {
                 TemporaryPath.deleteTree(scratch);
                 List<String> identities = identities(files);
                 String summary = loadInto(scratch, files, options, streams);
                 if (!identities.equals(identities(RedisFiles.toLoad(redis)))) {
-                    throw CommandFailure.unusable("the files have changed; stop Redis first");
+                    throw CommandFailure.unusable(
+                            "Redis's files changed while they were loaded; stop Redis first");
                 }
                 lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));
                 lock.force(true);
@@ -110,7 +112,10 @@ final class RedisImport {
                 try (FileChannel parent = FileChannel.open(store.resolveSibling(""))) {
                     parent.force(true);
                 }
-                ServerLog.info("loaded " + summary + "; Redis's files get no further writes");
+                ServerLog.info(
+                        "loaded "
+                                + summary
+                                + "; new writes go to LogKV's store, not to Redis's files");
             } finally {
                 TemporaryPath.deleteTree(scratch);
             }

@@ -41,7 +41,7 @@ enum ServeOption {
             "Permissions of the Unix socket, in octal. Default: 600."),
     TCP_KEEPALIVE(
             integer("SECONDS").sets(() -> ServerOptions.Builder::tcpKeepAliveSeconds),
-            "Probe a silent client after this time, and close a dead one after twice as long; 0 for never. Default: 300."),
+            "Send TCP keepalive probes to an idle client after this time, and close a dead connection after twice as long; 0 for never. Default: 300."),
     SYNC(
             toggle().sets(() -> ServerOptions.Builder::sync),
             "Fsync writes before acknowledging them. Without this, an acknowledged write survives a process crash immediately, but a power loss only after about a second. A cluster always fsyncs."),
@@ -92,7 +92,7 @@ enum ServeOption {
             "Threads that run the commands of a node's shards in parallel, which helps with slow scripts and commands. Default: 0, for none."),
     WARM_UP(
             toggle().with(option -> option.negatable(true)),
-            "Before serving, run requests on a scratch store in the temporary directory for up to three seconds, so that the first clients meet compiled code. Default: yes."),
+            "Before serving, run requests on a scratch store in the temporary directory for up to three seconds, so that the JIT has compiled the code before the first clients connect. Default: yes."),
     NOTIFY_KEYSPACE_EVENTS(
             text("CLASSES").sets(() -> ServerOptions.Builder::notifyKeyspaceEvents),
             "Publish keyspace events of these classes, as in Redis; Spring Session needs Egx. Default: none."),
@@ -102,7 +102,7 @@ enum ServeOption {
     BACKUP(
             value("REPOSITORY", BackupLocation.class)
                     .neededBy("--restore-if-empty and the --backup-* options"),
-            "Back up continuously to s3://BUCKET/PREFIX or a directory. Give all nodes of a cluster the same."),
+            "Back up continuously to s3://BUCKET/PREFIX or a directory. Use the same value on all nodes of a cluster."),
     BACKUP_KEY_FILE(shared(BackupKeyArgument::new).needs(BACKUP)),
     BACKUP_RETENTION(
             time("TIME").needs(BACKUP),
@@ -111,11 +111,11 @@ enum ServeOption {
             time("TIME").needs(BACKUP), "Interval between backups of the tables. Default: 1h."),
     BACKUP_INTERVAL(
             time("TIME").needs(BACKUP),
-            "Interval between copies of the log, up to 1m. A longer one costs fewer requests. Default: 1s."),
+            "Interval between copies of the log, up to 1m. A longer interval needs fewer storage requests. Default: 1s."),
     BACKUP_SINGLE_WRITER(shared(SingleWriterArgument::new).needs(BACKUP)),
     BACKUP_KEEP_LOG(
             size().needs(BACKUP),
-            "Disk space per store for log that awaits its backup during an outage. Default: 1 GiB."),
+            "Disk space per store for log segments that are not yet backed up, as during a storage outage. Default: 1 GiB."),
     RESTORE_IF_EMPTY(
             toggle().needs(BACKUP),
             "If DIR has no store, first restore the newest backup of --backup, if there is one."),
@@ -133,10 +133,10 @@ enum ServeOption {
             "Abort and undo a script that needs more memory. Default: 128 MiB, or what fits in a small container."),
     CLUSTER_PEERS(
             text("HOST:PORT,..."),
-            "Client ports of the cluster's first nodes, the same on every node and at every start. With an empty DIR, join their cluster, or found it once all answer."),
+            "Client ports of the cluster's first nodes, the same on every node and at every start. With an empty DIR, join their cluster, or create it once all are reachable."),
     CLUSTER_INIT(
             toggle(),
-            "Found a cluster, with the store in DIR if there is one. Give it only once: a restart needs no cluster option."),
+            "Create a cluster, with the store in DIR if there is one. Give it only once: a restart needs no cluster option."),
     SHARDS(
             integer("N").between(1, 256),
             "Number of shards of a new cluster, 1 to 256; they can be split later. Default: as many as DIR has, or 1."),
@@ -150,7 +150,7 @@ enum ServeOption {
             file().needs(JOIN), "Join with the password in this file instead of this node's own."),
     CLUSTER_RECOVER(
             text("ID").sets(() -> ServerOptions.Builder::clusterRecover),
-            "Found a new cluster from this member of the cluster ID, which has lost its majority for good. Writes that only the lost nodes had are gone. Stop all nodes first, and give it only once."),
+            "Create a new cluster from this member of the cluster ID, which has permanently lost its majority. Writes that only the lost nodes had are gone. Stop all nodes first, and give it only once."),
     RAFT_PORT(
             integer("PORT").ofNode().between(1, 65_535).sets(() -> ServerOptions.Builder::raftPort),
             "Port for other nodes. Default: --port plus 10000."),
@@ -165,17 +165,17 @@ enum ServeOption {
             "Serve Redis Sentinel clients instead of cluster clients, with the leader as the master NAME. Needs one shard; give it on every node."),
     REPAIR_AFTER(
             time("TIME").ofNode().sets(() -> ServerOptions.Builder::repairAfter),
-            "Give the replicas of a node that is silent for this long to spare nodes. Default: 10m."),
+            "Move the replicas of a node that is unreachable for this long to spare nodes. Default: 10m."),
     ELECTION_TIMEOUT(
             time("TIME").ofNode().sets(() -> ServerOptions.Builder::electionTimeout),
-            "How long a follower waits for its leader; raise it on a slow network. Default: 600ms."),
+            "How long a follower waits for its leader before it starts an election; raise it on a slow network. Default: 600ms."),
     CLUSTER_TLS_CERT(
             file().ofNode(),
             "PEM file with this node's certificate for mutual TLS between nodes, which any but a loopback address needs. It must name the advertised host."),
     CLUSTER_TLS_KEY(file().ofNode(), "PEM file with that certificate's private key, unencrypted."),
     CLUSTER_TLS_CA(
             file().ofNode(),
-            "PEM file with the authority that issues the nodes' certificates. Any of its certificates gives control of the cluster, so do not use it for clients.");
+            "PEM file with the authority that issues the nodes' certificates. Any certificate from this CA gives control of the cluster, so do not use the CA for clients.");
 
     /** An option's type and rules. */
     private static final class Rules<T> {

@@ -187,7 +187,7 @@ final class ServerRun {
                 reportStart(" as a node of a cluster", "on a majority before the reply");
                 if (given.has(CLUSTER_INIT)) {
                     ServerLog.info(
-                            "founded a cluster; omit --cluster-init at this node's next start. Start each other node with an empty directory, and with its usual --cluster-peers or as in: logkv serve DIR --join "
+                            "created a cluster; omit --cluster-init at this node's next start. Start each other node with an empty directory, and with its usual --cluster-peers or as in: logkv serve DIR --join "
                                     + memberAddress(server));
                 }
                 reportReady(server);

@@ -63,7 +63,7 @@ final class ImportBuckets {
         if (chosen.isGiven() || isBulk) {
             throw BadRecordException.finalAt(
                     records.place(),
-                    "a second database%s; omit %s to import each into the bucket of its name, or import one at a time (mdb_dump -s NAME)"
+                    "the dump has a second database%s; omit %s to import each database into the bucket of its name, or import one at a time (mdb_dump -s NAME)"
                             .formatted(
                                     database == null ? "" : ", '" + Excerpt.of(database) + "'",
                                     isBulk ? "--bulk and --bucket" : "--bucket"));

@@ -169,8 +169,7 @@ final class KeyGuard {
                         : ", %s of them from before this import".formatted(Humanize.count(inStore));
         String advice =
                 isOrderLost
-                        ? "10 sorts before 2, so they are not in file order; --on-duplicate ordered"
-                                + " keeps it"
+                        ? "10 sorts before 2, so they are not in file order; --on-duplicate ordered keeps the file order"
                         : "see --on-duplicate";
         return "%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice);
     }

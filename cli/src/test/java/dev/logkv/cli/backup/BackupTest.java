@@ -159,7 +159,7 @@ class BackupTest {
         }
         assertThat(out.toString(UTF_8))
                 .containsPattern(
-                        "(?s)^logkv: each backup grows.*\nbackup 1 .* up to sequence number 2.*\nbackup 1 .*\n$");
+                        "(?s)^logkv: new writes are added to the current backup.*\nbackup 1 .* up to sequence number 2.*\nbackup 1 .*\n$");
         ok("restore", backups, temp.resolve("restored"));
         assertThat(Cli.run("get", temp.resolve("restored"), "c").out()).isEqualTo("3\n");
     }

@@ -215,7 +215,7 @@ class MoveTest {
         assertThat(rebalance()).isEqualTo(130);
 
         assertThat(a.requests).hasSize(1);
-        assertThat(text(err)).contains("interrupted; the current move finishes by itself");
+        assertThat(text(err)).contains("interrupted; the current move finishes in the background");
     }
 
     @Test

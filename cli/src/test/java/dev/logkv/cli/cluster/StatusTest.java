@@ -148,7 +148,8 @@ class StatusTest {
                 run("--user", "ops", "--password-file", Files.writeString(temp.resolve("p"), "pw"));
 
         assertThat(node.requests).containsExactly("AUTH ops pw");
-        assertThat(result.err()).contains("NOPERM", "give a --user that may run it");
+        assertThat(result.err())
+                .contains("NOPERM", "give a --user that is allowed to run this command");
     }
 
     @Test

@@ -117,9 +117,10 @@ class NodeLayoutTest {
 
         succeed("backup", node, backups);
         assertThat(succeed("backups", backups, "--verify")).contains("shard 0\n", "shard 2\n");
-        assertThat(Cli.run("backup", node, backups, "--follow").err()).contains("takes one shard");
+        assertThat(Cli.run("backup", node, backups, "--follow").err())
+                .contains("backs up only one shard");
         assertThat(Cli.run("restore", backups, restored, "--backup", 1).err())
-                .contains("each shard has its own numbers");
+                .contains("numbers differ between shards");
         succeed("restore", NodeLayout.shard(backups, 2), NodeLayout.store(restored, 2));
 
         assertThat(Cli.run("restore", backups, restored).err()).contains("already has shards [2]");

@@ -41,7 +41,9 @@ class ReservedBucketsTest {
                                 Cli.run("scan", store),
                                 Cli.run("delete", store, "n")))
                 .allSatisfy(
-                        result -> assertThat(result.err()).contains("Redis keys are kept apart"))
+                        result ->
+                                assertThat(result.err())
+                                        .contains("Redis keys are stored in other buckets"))
                 .map(Cli.Result::exitCode)
                 .containsExactly(ExitCodes.ABSENT, ExitCodes.OK, ExitCodes.OK);
     }

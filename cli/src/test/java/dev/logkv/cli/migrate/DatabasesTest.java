@@ -47,7 +47,7 @@ class DatabasesTest {
         assertThat(alone.exitCode()).as(alone.err()).isZero();
         assertThat(target.run("SELECT 3").keys()).containsExactly("k");
         assertThat(several.exitCode()).isEqualTo(2);
-        assertThat(several.err()).contains("has others than 0 (1)");
+        assertThat(several.err()).contains("has keys in databases other than 0 (1)");
         assertThat(missing.exitCode()).isEqualTo(4);
         assertThat(missing.err()).contains("out of range");
     }

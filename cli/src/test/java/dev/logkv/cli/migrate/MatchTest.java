@@ -106,8 +106,14 @@ class MatchTest {
 
         assertRefused("need --match", url, url, "--overwrite");
         assertRefused("need --match", url, url, "--compare");
-        assertRefused("exclude each other", url, url, "--match=k", "--overwrite", "--compare");
-        assertRefused("excludes --replace", url, url, "--match=k", "--replace");
+        assertRefused(
+                "need --match, and cannot be combined",
+                url,
+                url,
+                "--match=k",
+                "--overwrite",
+                "--compare");
+        assertRefused("cannot be combined with --replace", url, url, "--match=k", "--replace");
         assertRefused("needs an idle server", url, url, "--match=k", "--follow");
         assertRefused("needs an idle server", "dump.rdb", url, "--match=k");
     }

@@ -60,7 +60,7 @@ class MigrateGuardsTest {
         "migrate redis://127.0.0.1:1 rediss://u:hush/@#@127.0.0.1:1, LOGKV_TARGET_PASSWORD",
         "migrate http://u:hush@127.0.0.1:1 redis://127.0.0.1:1, is not a URL",
         "migrate redis://127.0.0.1:1?password=hush redis://127.0.0.1:1, is not a URL",
-        "migrate redis://127.0.0.1:1/2 redis://127.0.0.1:1 --databases 2, excludes a database",
+        "migrate redis://127.0.0.1:1/2 redis://127.0.0.1:1 --databases 2, cannot be combined with a database",
         "migrate redis://127.0.0.1:1/99999999999 redis://127.0.0.1:1, is not a URL",
         "migrate redis://127.0.0.1:1 redis://127.0.0.1:1 --databases 2=0, takes numbers",
         "'migrate redis://127.0.0.1:1 redis://127.0.0.1:1 --databases 0,2:0', a database twice",

@@ -195,7 +195,7 @@ class RedisMigrateTest {
 
         assertThat(other.text("KEYS *")).isEqualTo("[precious]");
         assertThat(result.exitCode()).isEqualTo(4);
-        assertThat(result.err()).contains("a server outside its cluster");
+        assertThat(result.err()).contains("a server outside the cluster");
     }
 
     @Test

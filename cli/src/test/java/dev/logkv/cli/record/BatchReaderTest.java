@@ -118,8 +118,10 @@ class BatchReaderTest {
     @Test
     void deleteRange_ofEveryKey_isRefused_unlessItSaysAll() {
         assertBad("{\"op\":\"deleteRange\"}", "no range: give 'prefix', 'from' or 'to', or");
-        assertBad("{\"op\":\"deleteRange\",\"all\":false}", "'all' is not true");
-        assertBad("{\"op\":\"deleteRange\",\"all\":true,\"to\":\"k\"}", "both bounds and 'all'");
+        assertBad("{\"op\":\"deleteRange\",\"all\":false}", "'all' must be true or omitted");
+        assertBad(
+                "{\"op\":\"deleteRange\",\"all\":true,\"to\":\"k\"}",
+                "'all' cannot be combined with 'prefix', 'from' or 'to'");
         assertBad("{\"op\":\"deleteRange\",\"prefix\":\"\",\"from\":\"\"}", "use \"all\":true");
     }
 

@@ -89,7 +89,7 @@ class ImportKeysTest {
         Cli.Result result = importKeys(text, "row,seat");
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("line 3, column 'seat': empty, but part of the key;");
+        assertThat(result.err()).contains("line 3, column 'seat': a key column must not be empty;");
         assertThat(guests()).containsExactly("A/1 Ada");
 
         result = importKeys(text, "row,seat", "--skip-bad");
@@ -105,7 +105,7 @@ class ImportKeysTest {
         Cli.Result result = importKeys("row,seat,guest\nA,\\N,Ada\n", "row,seat");
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("line 2, column 'seat': empty, but part of the key;");
+        assertThat(result.err()).contains("line 2, column 'seat': a key column must not be empty;");
     }
 
     @Test
