@@ -62,13 +62,12 @@ class CoreTest {
     private final Core core = new Core(node, new LocalBackend(store, committer), null);
     private final Latencies latencies = node.statistics().measureLatencies();
 
-    @BeforeEach
-    void start() {
+    static void declareCommands(Core core) {
         Commands.declare(
                 core,
                 new Deployment(
                         core.stores(),
-                        node.diskBound(),
+                        core.node().diskBound(),
                         null,
                         null,
                         Durability.BUFFERED,
@@ -77,6 +76,11 @@ class CoreTest {
                         Map.of(),
                         new Compactions(core.stores(), null),
                         new Backups(null, core.stores(), null)));
+    }
+
+    @BeforeEach
+    void start() {
+        declareCommands(core);
         Command set = core.commands().find(new byte[][] {Text.bytes("set")});
         core.commands()
                 .group(Group.STRING)

@@ -32,6 +32,11 @@ public enum Flag {
     NEEDS_SESSION,
     /** It may come between {@code CLIENT CACHING} and the command that this is meant for. */
     KEEPS_CACHING,
+    /**
+     * Clients send it to set up or check a connection. It leaves nothing in its lane, so it need
+     * not wait for a large command.
+     */
+    HANDSHAKE,
 
     /** Its first argument is the database of its client's later commands. */
     SELECTS_DATABASE,

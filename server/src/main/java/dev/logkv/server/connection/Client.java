@@ -170,6 +170,38 @@ public final class Client implements Transport.Receiver {
                 + (state instanceof Waiting waiting ? waiting.bytes() : 0);
     }
 
+    /** Returns the part of that memory which is released once its requests have run. */
+    long unfinishedBytes() {
+        Transaction transaction = session.transaction();
+        return input.retainedBytes()
+                + (transaction == null ? 0 : transaction.bytes())
+                + (fanout == null ? 0 : fanout.bytes());
+    }
+
+    /**
+     * Returns whether it belongs in the {@link InputQueue}. An unauthenticated client must not
+     * delay others there. One that waits for keys must be read, or it could be gone when it pops.
+     */
+    boolean hasLargeInput() {
+        return unfinishedBytes() > Clients.SMALL_BYTES
+                && session.isAuthenticated()
+                && branch == null
+                && !waitsFor(Reason.KEYS);
+    }
+
+    /** Returns whether a request after the given one has run, and no transaction is open. */
+    boolean hasFinished(long requestNumber) {
+        return session.requestNumber() > requestNumber
+                && !input.hasPending()
+                && session.transaction() == null
+                && fanout == null;
+    }
+
+    /** Returns whether it has a complete request, and only the server delays that. */
+    boolean awaitsServer() {
+        return !hasBacklog() && (input.hasPending() || (state != Plain.IDLE && !isBlocked()));
+    }
+
     // What the transport reports.
 
     @Override
@@ -220,7 +252,12 @@ public final class Client implements Transport.Receiver {
                 lane.enqueue(this);
             }
         }
-        input.updateReading(!hasEnded() && !isBlocked() && !hasBacklog());
+        updateReading();
+    }
+
+    /** Stops or resumes the delivery of its input. */
+    public void updateReading() {
+        input.updateReading(!hasEnded() && !isBlocked() && !hasBacklog(), clients.mayRead(this));
     }
 
     /** Admits the next request outside any lane, and returns its lane. */

@@ -34,6 +34,7 @@ public final class ClientInput {
 
     private long chunksSinceStamp;
 
+    private long receivedBytes;
     private long countedBytes;
     private boolean isReading = true;
     private boolean hasEnded;
@@ -174,6 +175,7 @@ public final class ClientInput {
 
     void append(byte[] bytes) {
         parser.append(bytes);
+        receivedBytes += bytes.length;
         chunksSinceStamp++;
     }
 
@@ -201,9 +203,19 @@ public final class ClientInput {
         parser.setBulkBytesMax(bytes);
     }
 
+    /** Returns the size of all input so far. */
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    /** See {@link RequestParser#announcedBytes}. */
+    long announcedBytes() {
+        return parser.announcedBytes();
+    }
+
     /** A client that cannot run is still read, up to its limit, to notice when it disconnects. */
-    void updateReading(boolean canRun) {
-        boolean reads = !canRun || queuedBytes() < QUEUED_BYTES_MAX;
+    void updateReading(boolean canRun, boolean hasMemory) {
+        boolean reads = hasMemory && (!canRun || queuedBytes() < QUEUED_BYTES_MAX);
         if (reads != isReading) {
             isReading = reads;
             transport.setReading(reads);

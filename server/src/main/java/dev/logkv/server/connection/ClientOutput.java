@@ -12,6 +12,7 @@ public final class ClientOutput {
     private @Nullable Outbox outbox;
     private long unreadBytes;
     private long writtenBytes;
+    private long sentBytes;
 
     /** The first is being sent. */
     private final ArrayDeque<LargeReply> largeReplies = new ArrayDeque<>(0);
@@ -40,6 +41,16 @@ public final class ClientOutput {
     /** Returns the size of all output that the transport has been given. */
     public long writtenBytes() {
         return writtenBytes;
+    }
+
+    /** Returns the size of the output that the transport has, and has not sent. */
+    long unsentBytes() {
+        return unreadBytes;
+    }
+
+    /** Returns the size of all output that the transport has sent or discarded. */
+    long sentBytes() {
+        return sentBytes;
     }
 
     /** Returns whether the transport has sent or discarded its first bytes. */
@@ -130,6 +141,7 @@ public final class ClientOutput {
     long sent(long bytes) {
         long counted = Math.min(bytes, unreadBytes);
         unreadBytes -= counted;
+        sentBytes += counted;
         resumeLargeReply();
         return counted;
     }

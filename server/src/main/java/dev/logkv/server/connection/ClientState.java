@@ -52,6 +52,8 @@ public sealed interface ClientState {
         DISK,
         /** The end of a write stall. */
         STALL,
+        /** Room for its reply, in the {@link OutputQueue}. */
+        OUTPUT,
         /** The writes that a follower must apply before it runs a read. */
         CATCH_UP,
         /** The other parts of a {@link Fanout}. */
@@ -62,7 +64,7 @@ public sealed interface ClientState {
          * only the server being slow.
          */
         public boolean blocks() {
-            return this != DISK && this != STALL && this != CATCH_UP && this != FANOUT;
+            return this == KEYS || this == PAUSE || this == LEADER || this == RESULT;
         }
     }
 }

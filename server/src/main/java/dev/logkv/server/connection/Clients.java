@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ public final class Clients {
     /** Linux's limit. */
     public static final int KEEP_ALIVE_SECONDS_MAX = 32_767;
 
+    /** A request or a reply of up to this size never waits for memory. */
+    static final long SMALL_BYTES = 16 << 10;
+
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
 
     /** What a client needs to log in, which must be possible however much the others hold. */
@@ -38,6 +42,8 @@ public final class Clients {
     private final Statistics statistics;
     private final WallClock clock;
     private final Executor loop;
+    private final InputQueue inputQueue;
+    private final OutputQueue outputQueue;
     private final List<Consumer<Client>> resetListeners = new ArrayList<>();
     private final Map<Long, Client> byId = new LinkedHashMap<>();
 
@@ -62,6 +68,8 @@ public final class Clients {
         this.limits = limits;
         this.statistics = statistics;
         this.clock = clock;
+        inputQueue = new InputQueue(limits);
+        outputQueue = new OutputQueue(this, limits);
         countMax = limits.clientsMax();
         bulkBytesMax = limits.bulkBytesMax();
     }
@@ -153,6 +161,7 @@ public final class Clients {
     /** Closes all connections, and forgets what an interrupted task has counted for them. */
     public void killAll() {
         all().forEach(this::kill);
+        inputQueue.reset();
         inputBytes = 0;
         outputBytes = 0;
     }
@@ -184,6 +193,10 @@ public final class Clients {
         return inputBytes + outputBytes;
     }
 
+    public OutputQueue outputQueue() {
+        return outputQueue;
+    }
+
     public int bulkBytesMax() {
         return bulkBytesMax;
     }
@@ -209,8 +222,13 @@ public final class Clients {
         replyThreads.close();
     }
 
-    /** Closes the connections that hardly read their large reply, and so retain old data. */
-    public void closeStalled() {
+    /**
+     * Deals with the clients that hardly send or read, and so retain memory or old data. The queues
+     * count these calls, ten per second, so that a slow command does not use up their patience.
+     */
+    public void tick() {
+        inputQueue.tick();
+        outputQueue.tick();
         long now = receiving.isEmpty() ? 0 : clock.read(System.nanoTime());
         for (Client client : List.copyOf(receiving)) {
             if (client.output().largeReplies().element().isStalled(now)) {
@@ -236,6 +254,7 @@ public final class Clients {
                                     !client.hasOwner()
                                             && !client.isWaiting()
                                             && !receiving.contains(client)
+                                            && !inputQueue.contains(client)
                                             && !client.session().isSubscribed()
                                             && !client.session().isMonitoring()
                                             && !client.transport().isInProcess())
@@ -253,7 +272,7 @@ public final class Clients {
             Client victim =
                     input.countedBytes() > limits.inputBytesMax()
                             ? client
-                            : largest(other -> other.input().countedBytes());
+                            : largest(other -> other.input().countedBytes(), inputQueue::isStalled);
             statistics.add(Counter.EVICTED_CLIENTS, 1);
             victim.disconnect(
                     String.format(
@@ -277,7 +296,21 @@ public final class Clients {
     void countInput(Client client) {
         if (client.branch() == null) {
             inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
+            inputQueue.update(client);
         }
+    }
+
+    boolean mayRead(Client client) {
+        return inputQueue.admits(client, inputBytes);
+    }
+
+    long outputBytes() {
+        return outputBytes;
+    }
+
+    /** Returns the first client to close for its unread output. There must be such output. */
+    Client slowest() {
+        return largest(client -> client.output().unreadBytes(), _ -> false);
     }
 
     void countWaiting(ClientState.Reason reason, int difference) {
@@ -343,7 +376,7 @@ public final class Clients {
         LargeReply reply = client.output().largeReplies().peek();
         if (reply != null && receiving.add(client)) {
             try {
-                replyThreads.execute(reply.start(client, this, loop));
+                replyThreads.execute(reply.start(client, this, loop, clock.source()));
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 reply.closeParts();
                 refuseLargeReply(client, e);
@@ -372,7 +405,7 @@ public final class Clients {
             }
         }
         while (isOpen(client) && outputBytes > 0 && outputBytes + count > limits.totalBytesMax()) {
-            Client slowest = largest(other -> other.output().unreadBytes());
+            Client slowest = slowest();
             if (!slowest.transport().catchUp()) {
                 killForOutput(slowest);
             }
@@ -389,6 +422,7 @@ public final class Clients {
     void sent(Client client, long bytes) {
         outputBytes -= client.output().sent(bytes);
         statistics.add(Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
+        outputQueue.resume();
     }
 
     void remove(Client client) {
@@ -436,9 +470,9 @@ public final class Clients {
 
     /**
      * Unauthenticated clients come first, so that they cannot displace others, unless they are only
-     * logging in.
+     * logging in. Stalled clients come before those that are still being served.
      */
-    private Client largest(ToLongFunction<Client> bytes) {
+    private Client largest(ToLongFunction<Client> bytes, Predicate<Client> isStalled) {
         return byId.values().stream()
                 .filter(client -> bytes.applyAsLong(client) > 0)
                 .max(
@@ -448,6 +482,7 @@ public final class Clients {
                                                         && bytes.applyAsLong(client)
                                                                 > HANDSHAKE_BYTES)
                                 .thenComparing(client -> !client.session().isNoEvict())
+                                .thenComparing(isStalled::test)
                                 .thenComparingLong(bytes))
                 .orElseThrow();
     }

@@ -15,6 +15,9 @@ public interface DeferredRead {
     /** Returns the heap memory that it retains. */
     long bytes();
 
+    /** Returns whether its snapshot retains old data in a store that has no room for writes. */
+    boolean blocksWrites();
+
     /** Releases its data. */
     void close();
 }

@@ -203,6 +203,11 @@ public final class Gather {
         }
 
         @Override
+        public boolean blocksWrites() {
+            return reads.stream().anyMatch(DeferredRead::blocksWrites);
+        }
+
+        @Override
         public void close() {
             reads.forEach(DeferredRead::close);
         }

@@ -23,6 +23,6 @@ public interface Intake {
      */
     @Nullable Run admitEarly(Client client, Owner lane, Run first, Parsed request);
 
-    /** Returns the lane that runs the jobs of a client that no lane owns. */
+    /** Returns the lane that runs the jobs and refusals of a client that no lane owns. */
     Owner home();
 }

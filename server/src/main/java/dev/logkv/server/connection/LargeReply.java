@@ -3,12 +3,14 @@ package dev.logkv.server.connection;
 import dev.logkv.server.resp.ReplyPieces;
 import dev.logkv.server.spi.Shortage;
 import java.io.ByteArrayOutputStream;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A reply with {@link DeferredRead}s. A thread of its own produces it, a few pieces ahead of what
@@ -23,6 +25,11 @@ public final class LargeReply {
     static final long PROGRESS_BYTES_MIN = 1 << 20;
 
     static final long PATIENCE_MILLIS = 60_000;
+
+    /** It fails once its snapshot has blocked writes for this long. Compactions get that time. */
+    private static final long BLOCKING_MILLIS_MAX = 2_000;
+
+    private static final long CHECK_MILLIS = 100;
 
     /** The output that the transport may hold before the thread waits. */
     private static final long WINDOW_BYTES = 2L * ReplyPieces.PIECE_BYTES;
@@ -63,10 +70,10 @@ public final class LargeReply {
     }
 
     /** Returns the work of its thread, which must then run. */
-    Runnable start(Client client, Clients clients, Executor loop) {
+    Runnable start(Client client, Clients clients, Executor loop, InstantSource clock) {
         isStarted = true;
         checkedMillis = clients.millis();
-        var producer = new Producer(client, clients, loop);
+        var producer = new Producer(client, clients, loop, clock);
         return Shortage.guard(producer::run, producer::fail);
     }
 
@@ -107,11 +114,17 @@ public final class LargeReply {
         private final Client client;
         private final Clients clients;
         private final Executor loop;
+        private final InstantSource clock;
         private final byte[] piece = new byte[ReplyPieces.PIECE_BYTES];
         private int pieceBytes;
         private long workingBytes;
+        private boolean hasSnapshots = true;
+        private long spaceCheckedMillis;
+        private long blockingMillis;
 
-        Producer(Client client, Clients clients, Executor loop) {
+        Producer(Client client, Clients clients, Executor loop, InstantSource clock) {
+            this.clock = clock;
+            spaceCheckedMillis = clock.millis();
             this.client = client;
             this.clients = clients;
             this.loop = loop;
@@ -139,6 +152,7 @@ public final class LargeReply {
                 }
                 write(bytes, from, bytes.length - from);
             } finally {
+                hasSnapshots = false;
                 closeParts();
             }
             send(); // the last piece may wait for the client, and needs no snapshot
@@ -158,8 +172,7 @@ public final class LargeReply {
         }
 
         private void send() {
-            room.acquireUninterruptibly();
-            checkActive();
+            awaitRoom();
             byte[] full = Arrays.copyOf(piece, pieceBytes);
             pieceBytes = 0;
             post(
@@ -174,14 +187,38 @@ public final class LargeReply {
         private void use(long size) {
             long more = size - workingBytes;
             if (more > 0) {
-                room.acquireUninterruptibly(); // keeps it from running far ahead of the count
-                checkActive();
+                awaitRoom(); // keeps it from running far ahead of the count
                 workingBytes = size;
                 post(
                         () -> {
                             clients.holdOutput(client, more);
                             room.release();
                         });
+            }
+        }
+
+        private void awaitRoom() {
+            try {
+                do {
+                    checkSpace();
+                } while (!room.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS));
+            } catch (InterruptedException _) {
+                throw new CancellationException();
+            }
+            checkActive();
+        }
+
+        /** The event loop cannot do this, because its commit may be waiting for that space. */
+        private void checkSpace() {
+            long elapsed = Math.abs(clock.millis() - spaceCheckedMillis);
+            if (hasSnapshots && elapsed >= CHECK_MILLIS) {
+                spaceCheckedMillis = clock.millis();
+                boolean blocks = parts.stream().anyMatch(part -> part.read().blocksWrites());
+                blockingMillis = blocks ? blockingMillis + elapsed : 0;
+                if (blockingMillis > BLOCKING_MILLIS_MAX) {
+                    throw new CancellationException(
+                            "its snapshot retains disk space that writes need");
+                }
             }
         }
 

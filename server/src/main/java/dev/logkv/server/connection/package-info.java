@@ -34,8 +34,10 @@
  *
  * <p><b>Memory.</b> {@link dev.logkv.server.connection.Clients} counts all that a client makes the
  * server retain: unparsed bytes, a pending request, a transaction, watches, subscriptions and
- * unread output. A client past its own limit is disconnected. Past the limit for all, the largest
- * is, starting with the unauthenticated ones and ending with those that set {@code NO-EVICT}.
- * Otherwise an {@link OutOfMemoryError} would pick the victim.
+ * unread output. A client past its own limit is disconnected. Before the limit for all is reached,
+ * large requests wait in the {@code InputQueue}, and large replies in the {@link
+ * dev.logkv.server.connection.OutputQueue}. If it is passed all the same, the largest client is
+ * disconnected, starting with the unauthenticated ones and ending with those that set {@code
+ * NO-EVICT}. Otherwise an {@link OutOfMemoryError} would pick the victim.
  */
 package dev.logkv.server.connection;

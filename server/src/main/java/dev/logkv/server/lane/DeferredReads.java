@@ -148,6 +148,11 @@ final class DeferredReads {
         }
 
         @Override
+        public boolean blocksWrites() {
+            return ownsView && keyspace.overlay().isOutdatedIn(Evictor::lacksRoom);
+        }
+
+        @Override
         public void close() {
             if (ownsView) {
                 var _ = keyspace.overlay().drain();

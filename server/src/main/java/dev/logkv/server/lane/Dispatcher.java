@@ -12,6 +12,7 @@ import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Outbox.Dependence;
+import dev.logkv.server.connection.OutputQueue;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Answer;
@@ -133,10 +134,16 @@ final class Dispatcher {
     private void run(Client client, Run request, @Nullable Key readyKey) {
         updateExpiry(); // an earlier command of the round may have begun or ended a pause
         Branch branch = client.branch();
-        long replyBytesMax = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
-        Attempt attempt = attempt(client, null, request, readyKey, replyBytesMax);
+        long branchBytes = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
+        OutputQueue queue = work.clients().outputQueue();
+        // A command that resumes must run before any other, which could take its element.
+        long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
+        Attempt attempt =
+                attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes));
         if (attempt.execution().movesToThread()) {
             awaitThread(client, attempt.execution().postponed());
+        } else if (attempt.isPostponed() && roomBytes < branchBytes) {
+            queue.postpone(client, attempt.execution().postponed());
         } else if (attempt.isPostponed()) {
             Objects.requireNonNull(branch).postpone(attempt.execution().postponed());
         } else {

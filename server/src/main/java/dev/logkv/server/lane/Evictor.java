@@ -45,6 +45,10 @@ final class Evictor implements Chore {
     private static final int URGENT_PART = 8;
 
     private static final long ROOM_BYTES_MAX = 4 << 20;
+
+    /** A store without a bound is nearly full below this. A cluster then soon refuses writes. */
+    private static final long UNBOUNDED_ROOM_BYTES = 40 << 20;
+
     private static final long HOLD_MILLIS = 2;
     private static final int ROUND_KEYS_MAX = 2048;
 
@@ -95,6 +99,12 @@ final class Evictor implements Chore {
         recency = new Recency(memoryBytes);
         search = newSearch();
         keyspace.trackRecency(recency);
+    }
+
+    /** Returns whether the writers of any store wait for room, or nearly. Thread-safe. */
+    static boolean lacksRoom(LogKV store) {
+        long bound = store.diskBytesMax();
+        return store.headroomBytes() < (bound == 0 ? UNBOUNDED_ROOM_BYTES : 3 * roomBytes(bound));
     }
 
     /** Fails a command that has added data, if the data is at its limit and cannot be evicted. */
@@ -267,10 +277,14 @@ final class Evictor implements Chore {
 
     private boolean hasRoom() {
         try {
-            return committer.hasRoomFor(Math.min(bytesMax / ROOM_PART, ROOM_BYTES_MAX));
+            return committer.hasRoomFor(roomBytes(bytesMax));
         } catch (RuntimeException _) {
             return true; // the store is closed or has failed, which the commands report
         }
+    }
+
+    private static long roomBytes(long bound) {
+        return Math.min(bound / ROOM_PART, ROOM_BYTES_MAX);
     }
 
     private boolean isStarved() {

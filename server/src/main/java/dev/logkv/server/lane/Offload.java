@@ -102,7 +102,10 @@ final class Offload {
                 && first.place() != Retry.Place.LOOP_IF_SMALL
                 && work.isLocal(client, first)) {
             Branch branch = client.branch();
-            turn.replyBytesLeft = branch == null ? Long.MAX_VALUE : branch.roomBytes();
+            turn.replyBytesLeft =
+                    Math.min(
+                            branch == null ? Long.MAX_VALUE : branch.roomBytes(),
+                            work.clients().outputQueue().replyBytesMax(client, first));
             turn.session = client.session().copy();
             turn.requests.add(first);
             client.input()

@@ -258,8 +258,10 @@ final class Turns {
         }
         client.endTurn();
         client.unpin();
-        if (moves || mayHaveMore || !client.input().isReading()) {
+        if (moves || mayHaveMore) {
             client.wake();
+        } else if (!client.input().isReading()) {
+            client.updateReading();
         }
     }
 

@@ -23,6 +23,11 @@ public final class WallClock {
         lastNanos = System.nanoTime();
     }
 
+    /** Returns the unchecked clock, which any thread may read. */
+    public InstantSource source() {
+        return source;
+    }
+
     /** Returns the last reading, which every round renews. */
     public long lastMillis() {
         return lastMillis;

@@ -92,6 +92,11 @@ public final class RequestParser {
                 + (lineStart == null ? 0 : lineStart.size());
     }
 
+    /** Returns by how much the rest of the argument in progress will raise the memory. */
+    public long announcedBytes() {
+        return bulk == null ? 0 : Math.max(0, bulkLength - bulk.length - queuedBytes());
+    }
+
     /** Discards all input. */
     public void clear() {
         chunks.clear();

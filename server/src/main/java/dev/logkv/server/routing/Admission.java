@@ -62,7 +62,7 @@ public final class Admission implements Intake {
 
     @Override
     public Owner home() {
-        return lanes.home();
+        return lanes.withoutWaiting();
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class Admission implements Intake {
     @SuppressWarnings("ReferenceEquality") // a reload replaces every user
     private @Nullable Pending readmit(Client client, Pending held, @Nullable Owner current) {
         if (!(held.request() instanceof Run run)) {
-            return held;
+            return current == null ? new Pending(held.request(), home()) : held;
         }
         // A request on several shards was checked once for all, so that it is not refused halfway.
         if (run.user() != client.session().user() && run.gather() == null) {

@@ -4,7 +4,9 @@ import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Route;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
@@ -199,11 +201,14 @@ public final class Lanes {
 
     /** Returns the lane for a request on a standalone server. */
     Lane standalone(Client client, Command command) {
-        if (home.earlierState() == null
-                || stopping
-                || !command.isDeferrable()
-                || command.has(Flag.BLOCKING)
-                || client.session().tracker() != null) {
+        return home.earlierState() != null && mayOvertake(client.session(), command)
+                ? withoutWaiting()
+                : home;
+    }
+
+    /** Returns the home lane, or the one that serves reads while a large command occupies it. */
+    Lane withoutWaiting() {
+        if (home.earlierState() == null || stopping) {
             return home;
         }
         if (readers == null) {
@@ -283,6 +288,17 @@ public final class Lanes {
         }
     }
 
+    /**
+     * Only the home lane sees keys change, and keeps messages in order with their subscriptions.
+     */
+    private static boolean mayOvertake(ClientSession session, Command command) {
+        if (command.has(Flag.HANDSHAKE)) {
+            return command.route() != Route.HOME_LANE
+                    || (!session.isSubscribed() && session.tracker() == null);
+        }
+        return command.isDeferrable() && !command.has(Flag.BLOCKING) && session.tracker() == null;
+    }
+
     private @Nullable Lane ofKey(byte[] name) {
         Cluster cluster = node.cluster();
         return cluster == null ? home : ofShard(cluster.topology().shardOf(Slots.of(name)).index());
@@ -314,7 +330,7 @@ public final class Lanes {
         }
         if (!stopping) {
             node.loop().execute(node.clients()::closeIdle); // a failure must not skip the sweep
-            node.loop().execute(node.clients()::closeStalled);
+            node.loop().execute(node.clients()::tick);
             node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }
         all.forEach(Lane::scheduleSweep);

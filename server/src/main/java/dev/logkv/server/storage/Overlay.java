@@ -125,6 +125,14 @@ public final class Overlay {
         return frozen;
     }
 
+    /** Returns whether its store meets a condition, and has changed since its snapshot. */
+    public boolean isOutdatedIn(Predicate<LogKV> condition) {
+        return store != null
+                && snapshot != null
+                && condition.test(store)
+                && store.stats().sequence() > snapshot.get().sequence();
+    }
+
     /** Fails all further use of some buckets in this round. */
     public void refuse(Predicate<String> names, CommandException error) {
         isRefused = names;

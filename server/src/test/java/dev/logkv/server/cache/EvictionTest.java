@@ -12,12 +12,17 @@ import dev.logkv.server.testing.RespClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EvictionTest {
     private static final long BOUND = 32 << 20;
@@ -83,8 +88,7 @@ class EvictionTest {
                                 }
                                 default -> method.invoke(store, arguments);
                             };
-            Class<?>[] type = {LogKV.class};
-            var bounded = (LogKV) Proxy.newProxyInstance(type[0].getClassLoader(), type, small);
+            LogKV bounded = proxy(small);
             try (LogKVServer server = DecoratedServer.startWithRoom(bounded, options, () -> true);
                     var client = new RespClient(server.address())) {
                 for (int i = 0; i < 200; i++) {
@@ -103,6 +107,45 @@ class EvictionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, BOUND})
+    @Timeout(60)
+    void slowReaders_whoseSnapshotsTakeTheRoom_areClosed(long bytesMax) {
+        var millis = new AtomicLong();
+        var isFull = new AtomicBoolean();
+        ServerOptions options =
+                ServerOptions.builder()
+                        .port(0)
+                        .memoryBytes(16 << 20)
+                        .clock(() -> Instant.ofEpochMilli(millis.get()))
+                        .build();
+        try (LogKV store = LogKV.inMemory()) {
+            InvocationHandler full =
+                    (_, method, arguments) ->
+                            switch (method.getName()) {
+                                case "diskBytesMax" -> isFull.get() ? bytesMax : 0;
+                                case "headroomBytes" -> isFull.get() ? 0 : Long.MAX_VALUE;
+                                default -> method.invoke(store, arguments);
+                            };
+            try (LogKVServer server = LogKVServer.start(proxy(full), options);
+                    var first = new RespClient(server.address());
+                    var second = new RespClient(server.address());
+                    var client = new RespClient(server.address())) {
+                client.run("SETRANGE long 100000000 x");
+                first.send("GET", "long").flush();
+                second.send("GET", "long").flush();
+                client.runUntil("PING", _ -> store.stats().snapshots() == 2);
+                client.run("DEL long");
+
+                isFull.set(true);
+                millis.set(3000);
+
+                client.runUntil("INFO stats", info -> info.contains("evicted_clients:2"));
+                assertThat(store.stats().snapshots()).isZero();
+            }
+        }
+    }
+
     @Test
     void options_thatCannotWork_areRefused() {
         assertThatThrownBy(() -> ServerOptions.builder().diskBytesMax(BOUND - 1))
@@ -116,5 +159,10 @@ class EvictionTest {
             assertThatThrownBy(() -> LogKVServer.start(unbounded, bounded))
                     .hasMessageContaining("storeOptions()");
         }
+    }
+
+    private static LogKV proxy(InvocationHandler handler) {
+        Class<?>[] type = {LogKV.class};
+        return (LogKV) Proxy.newProxyInstance(type[0].getClassLoader(), type, handler);
     }
 }

@@ -260,6 +260,36 @@ class LargeCommandTest {
     }
 
     @Test
+    @Timeout(60)
+    void handshake_duringALargeCommand_isAnsweredInOrder() {
+        mayContinue = new CompletableFuture<>();
+        try (var other = new RespClient(server.address());
+                var subscriber = new RespClient(server.address())) {
+            subscriber.run("SUBSCRIBE news");
+            client.send("COPY", "h", "d").flush();
+            try {
+                while (records().isEmpty()) {
+                    Thread.onSpinWait();
+                }
+                assertThat(other.run("HELLO 3 AUTH default any")).contains("proto");
+                assertThat(other.run("INFO")).contains("db0:keys=4,");
+                assertThat(other.run("CLIENT UNKNOWN")).startsWith("-ERR unknown subcommand");
+                assertThat(other.run("CLIENT ID")).startsWith(":");
+                assertThat(subscriber.run("PING")).startsWith("[pong");
+                other.sendRaw("CLIENT SETNAME a\r\nCLIENT SETINFO LIB-NAME b\r\nSELECT 1\r\n")
+                        .sendRaw("HLEN h\r\nRESET\r\nHLEN d\r\nECHO c\r\nSET k v\r\nPING\r\n");
+                assertThat(other.read(7))
+                        .containsExactly("+OK", "+OK", "+OK", ":0", "+RESET", ":0", "c");
+                assertThat(subscriber.run("QUIT") + subscriber.read()).isEqualTo("+OKclosed");
+            } finally {
+                mayContinue.complete(true);
+            }
+
+            assertThat(other.read(2)).containsExactly("+OK", "+PONG");
+        }
+    }
+
+    @Test
     void algebra_ofOverlappingLargeAndInlineSets_hasExactlyItsMembers() {
         List<Object> add = new ArrayList<>(List.of("SADD", "t"));
         IntStream.range(250, 1000).forEach(i -> add.add("m" + i));

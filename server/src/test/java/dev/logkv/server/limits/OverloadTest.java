@@ -68,21 +68,6 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
-    @Tag("long")
-    void request_manyHalfSentAtOnce_disconnectsTheLargest() {
-        List<RespClient> clients = connect(FLOOD_MEGABYTES / 2);
-        for (RespClient client : clients) {
-            client.sendRaw("*2\r\n$6\r\nEXISTS\r\n$2097152\r\n" + MEGABYTE + MEGABYTE).flush();
-        }
-        RespClient observer = server.connect();
-        repeat(200, _ -> observer.run("PING")); // each polls the sockets
-        assertThat(clients.stream().map(client -> client.sendRaw("\r\n").read()))
-                .allMatch(reply -> reply.equals(":0") || reply.startsWith(TOO_MUCH_INPUT))
-                .anyMatch(reply -> reply.equals(":0"))
-                .anyMatch(reply -> reply.startsWith(TOO_MUCH_INPUT));
-    }
-
-    @Test
     void request_manyUnauthenticatedHalfSent_displacesNoAuthenticatedClient() {
         String part = "*10\r\n" + ("$16384\r\n" + "x".repeat(16_384) + "\r\n").repeat(9);
         RespClient member = server.connect().sendRaw("*2\r\n$6\r\nEXISTS\r\n$1048576\r\n");
@@ -92,7 +77,7 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
-    void set_severalMaximalRequestsAtOnce_eachSucceedsOrIsRefused() {
+    void set_severalMaximalRequestsAtOnce_allSucceed() {
         String value = "x".repeat(server.valueBytesMax());
         List<RespClient> clients = connect(Effort.of(4, 16));
         String header = "*4\r\n$3\r\nSET\r\n$3\r\nkey\r\n$" + value.length() + "\r\n";
@@ -104,10 +89,7 @@ class OverloadTest extends SmallHeapSuite {
                             String reply = outcome(client.sendRaw("\r\n$3\r\nGET\r\n"));
                             return reply.equals(value) ? "the old value" : reply;
                         });
-        assertThat(replies)
-                .allMatch(
-                        reply -> reply.matches("nil|the old value|closed|" + TOO_MUCH_INPUT + ".*"))
-                .contains("nil");
+        assertThat(replies).allMatch(reply -> reply.matches("nil|the old value")).contains("nil");
     }
 
     @Test
@@ -204,14 +186,14 @@ class OverloadTest extends SmallHeapSuite {
     }
 
     @Test
-    void get_manyClientsThatNeverRead_disconnectsSome() {
+    void get_manyClientsThatReadLate_allGetTheirReplies() {
         RespClient other = server.connect();
         other.call("KV.PUT", "b", "key", MEGABYTE.repeat(16));
         List<RespClient> clients = connect(FLOOD_MEGABYTES / 10);
-        clients.forEach(
-                client -> client.send("KV.GET", "b", "key").send("KV.GET", "b", "key").flush());
+        clients.forEach(client -> client.send("KV.GET", "b", "key").flush());
         repeat(2 * clients.size(), _ -> other.run("PING")); // a round each
-        assertThat(clients).anyMatch(client -> outcome(client).equals("closed"));
+        assertThat(inParallel(clients.size(), i -> clients.get(i).read().length()))
+                .containsOnly(16 << 20);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.logkv.server.control.client;
 
+import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.KEEPS_CACHING;
 import static dev.logkv.server.command.Flag.NETWORK_ONLY;
 
@@ -29,28 +30,31 @@ public final class ClientCommands {
         Rows group = table.group(Group.CONNECTION, KEEPS_CACHING);
         group.connection("client|id", 2, "")
                 .noKeys()
-                .ordinary()
+                .ordinary(HANDSHAKE)
                 .runs(call -> call.reply().integer(Client.of(call).id()));
         group.connection("client|setname", 3, "connection-name")
                 .noKeys()
-                .ordinary()
+                .ordinary(HANDSHAKE)
                 .runs(ClientCommands::setName);
-        group.connection("client|getname", 2, "").noKeys().ordinary().runs(ClientCommands::getName);
+        group.connection("client|getname", 2, "")
+                .noKeys()
+                .ordinary(HANDSHAKE)
+                .runs(ClientCommands::getName);
         group.connection("client|setinfo", 4, "<LIB-NAME libname | LIB-VER libver>")
                 .noKeys()
-                .ordinary()
+                .ordinary(HANDSHAKE)
                 .runs(ClientCommands::setLibrary);
         group.connection("client|no-evict", 3, "<ON | OFF>")
                 .noKeys()
-                .admin()
+                .admin(HANDSHAKE)
                 .runs(ClientCommands::setNoEvict);
         group.connection("client|no-touch", 3, "<ON | OFF>")
                 .noKeys()
-                .ordinary()
+                .ordinary(HANDSHAKE)
                 .runs(ClientCommands::setNoTouch);
         group.connection("client|reply", 3, "<ON | OFF | SKIP>")
                 .noKeys()
-                .ordinary(NETWORK_ONLY)
+                .ordinary(NETWORK_ONLY, HANDSHAKE)
                 .runs(ClientCommands::setReplyMode);
         group.node("client|unblock", -3, "client-id [TIMEOUT | ERROR]")
                 .noKeys()

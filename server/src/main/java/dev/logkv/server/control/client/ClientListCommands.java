@@ -1,5 +1,6 @@
 package dev.logkv.server.control.client;
 
+import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.KEEPS_CACHING;
 
 import dev.logkv.server.acl.User;
@@ -39,7 +40,7 @@ public final class ClientListCommands {
         Rows group = table.group(Group.CONNECTION, KEEPS_CACHING);
         group.connection("client|info", 2, "")
                 .noKeys()
-                .ordinary()
+                .ordinary(HANDSHAKE)
                 .runs(self, (commands, call) -> commands.describe(call, List.of(Client.of(call))));
         group.node(
                         "client|list",

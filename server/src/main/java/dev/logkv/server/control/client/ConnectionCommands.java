@@ -1,6 +1,7 @@
 package dev.logkv.server.control.client;
 
 import static dev.logkv.server.command.Flag.FAST;
+import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NEEDS_SESSION;
 import static dev.logkv.server.command.Flag.NETWORK_ONLY;
@@ -49,7 +50,7 @@ public final class ConnectionCommands {
     }
 
     public static void declare(CommandTable table, Receiver<ConnectionCommands> self) {
-        Rows group = table.group(Group.CONNECTION);
+        Rows group = table.group(Group.CONNECTION, HANDSHAKE);
         group.connection("hello", -1, "[protover [AUTH username password] [SETNAME clientname]]")
                 .noKeys()
                 .ordinary(FAST, NO_AUTH, SECRET, NETWORK_ONLY)

@@ -1,5 +1,6 @@
 package dev.logkv.server.control.server;
 
+import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.SECRET;
 
 import dev.logkv.server.command.Call;
@@ -40,7 +41,7 @@ public final class ConfigCommands {
         Rows group = table.group(Group.SERVER);
         group.node("config|get", -3, "parameter [parameter ...]")
                 .noKeys()
-                .admin()
+                .admin(HANDSHAKE)
                 .runs(self, ConfigCommands::get);
         // A client may try to set a password, although there is no such setting.
         group.node("config|set", -4, "parameter value [parameter value ...]")

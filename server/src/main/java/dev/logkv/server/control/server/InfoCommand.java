@@ -1,5 +1,6 @@
 package dev.logkv.server.control.server;
 
+import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.REPORTS_STATISTICS;
 
@@ -104,7 +105,7 @@ public final class InfoCommand {
         Rows group = table.group(Group.SERVER);
         group.node("info", -1, "[section [section ...]]")
                 .noKeys()
-                .dangerous(IN_SCRIPTS, REPORTS_STATISTICS)
+                .dangerous(IN_SCRIPTS, REPORTS_STATISTICS, HANDSHAKE)
                 .runs(self, InfoCommand::run);
     }
 

@@ -68,11 +68,11 @@ public final class ServerCommands {
                 .runs(ServerCommands::version);
         group.node("time", 1, "")
                 .noKeys()
-                .ordinary(FAST, IN_SCRIPTS, STATELESS)
+                .ordinary(FAST, IN_SCRIPTS, STATELESS, Flag.HANDSHAKE)
                 .runs(ServerCommands::time);
         group.node("role", 1, "")
                 .noKeys()
-                .admin(FAST, NAMES_LEADER)
+                .admin(FAST, NAMES_LEADER, Flag.HANDSHAKE)
                 .runs(self, ServerCommands::role);
         group.node("wait", 3, "numreplicas timeout")
                 .noKeys()

@@ -4,6 +4,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Rows;
@@ -26,7 +27,7 @@ public final class CommandTableCommands {
 
     public static void declare(CommandTable table) {
         var commands = new CommandTableCommands(table);
-        Rows group = table.group(Group.SERVER).about(Category.CONNECTION);
+        Rows group = table.group(Group.SERVER, Flag.HANDSHAKE).about(Category.CONNECTION);
         group.node("command", -1, "").noKeys().ordinary().runs(commands::info);
         group.node("command|count", 2, "")
                 .noKeys()

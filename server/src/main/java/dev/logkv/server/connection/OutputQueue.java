@@ -1,0 +1,102 @@
+package dev.logkv.server.connection;
+
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Request.Run;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that were undone because the unread output of all clients leaves no room for their
+ * replies. They run again in order as that output is read.
+ */
+public final class OutputQueue {
+    /** While requests wait, each client must read a quarter of its output in this many ticks. */
+    private static final int PATIENCE_TICKS = 50;
+
+    /** After some have failed to, more of their kind may be waiting ahead of the others. */
+    private static final int SHORT_PATIENCE_TICKS = 10;
+
+    private final Clients clients;
+
+    /** Up to this much unread output, the largest reply still fits. */
+    private final long scarceBytes;
+
+    private final SequencedSet<Client> waiting = new LinkedHashSet<>();
+
+    /** How much the clients with large output must have read when the patience ends. */
+    private final Map<Client, Long> dueBytes = new HashMap<>();
+
+    /** The client that was woken last. Its next reply has room, even if others come first. */
+    private @Nullable Client woken;
+
+    private int ticksLeft;
+    private boolean hasWoken;
+
+    OutputQueue(Clients clients, Limits limits) {
+        this.clients = clients;
+        scarceBytes = limits.totalBytesMax() - limits.commandBytesMax();
+    }
+
+    /** Returns the size above which the reply to a request that runs now must postpone it. */
+    public long replyBytesMax(Client client, Run request) {
+        if (client.equals(woken)) {
+            woken = null;
+        } else if (clients.outputBytes() > scarceBytes
+                && request.gather() == null
+                && request.place() != Retry.Place.THREAD
+                && !request.runs(
+                        client.session(),
+                        each -> !each.usesOnlyItsCall() && !each.isShardLocal())) {
+            return Clients.SMALL_BYTES;
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /** Makes an undone request wait for room. */
+    public void postpone(Client client, Run request) {
+        waiting.add(client);
+        client.input().hold(new Pending(request, null));
+        client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
+    }
+
+    /** Wakes the first client if there is room. Sending its reply wakes the next. */
+    void resume() {
+        if (!waiting.isEmpty() && woken == null && clients.outputBytes() <= scarceBytes) {
+            Client first = waiting.getFirst();
+            woken = first;
+            hasWoken = true;
+            first.endWait();
+            first.wake();
+        }
+    }
+
+    /** Closes the clients that keep the others waiting. */
+    void tick() {
+        if (waiting.isEmpty()) {
+            ticksLeft = 0;
+            dueBytes.clear();
+        } else if (--ticksLeft <= 0) {
+            dueBytes.entrySet()
+                    .removeIf(due -> due.getKey().output().sentBytes() >= due.getValue());
+            dueBytes.keySet().forEach(clients::killForOutput);
+            if (ticksLeft == 0 && !hasWoken && clients.outputBytes() > scarceBytes) {
+                clients.killForOutput(clients.slowest()); // messages replace what it reads
+            }
+            ticksLeft = dueBytes.isEmpty() ? PATIENCE_TICKS : SHORT_PATIENCE_TICKS;
+            hasWoken = false;
+            dueBytes.clear();
+            for (Client client : clients.all()) {
+                ClientOutput output = client.output();
+                if (output.unsentBytes() > Clients.SMALL_BYTES) {
+                    dueBytes.put(client, output.sentBytes() + output.unsentBytes() / 4);
+                }
+            }
+        }
+        woken = null; // it may have ended, or wait for something else
+        resume();
+    }
+}
