@@ -216,6 +216,17 @@ public final class Clients {
         idleSecondsMax = seconds;
     }
 
+    public boolean hasLargeReplies() {
+        return !receiving.isEmpty();
+    }
+
+    /** Returns whether a large reply {@linkplain DeferredRead#blocksWrites blocks writes}. */
+    public boolean largeRepliesBlockWrites() {
+        return receiving.stream()
+                .flatMap(client -> client.output().largeReplies().stream().limit(1))
+                .anyMatch(LargeReply::blocksWrites);
+    }
+
     /** Ends the large replies and waits for their threads. The event loop must have ended. */
     public void close() {
         receiving.forEach(client -> client.output().discard());

@@ -15,7 +15,7 @@ public interface DeferredRead {
     /** Returns the heap memory that it retains. */
     long bytes();
 
-    /** Returns whether its snapshot retains old data in a store that has no room for writes. */
+    /** Returns whether its snapshot retains old data in a nearly full store. Thread-safe. */
     boolean blocksWrites();
 
     /** Releases its data. */

@@ -45,6 +45,7 @@ public final class LargeReply {
     private final ByteArrayOutputStream following = new ByteArrayOutputStream(0);
     private final Semaphore room = new Semaphore(PIECES_AHEAD);
     private volatile boolean isCancelled;
+    private volatile boolean hasSnapshots = true;
     private boolean isStarted;
     private int waitingPieces;
     private long deliveredBytes;
@@ -105,7 +106,13 @@ public final class LargeReply {
         return millis - checkedMillis > PATIENCE_MILLIS;
     }
 
+    /** Any thread may call this. */
+    boolean blocksWrites() {
+        return hasSnapshots && parts.stream().anyMatch(part -> part.read().blocksWrites());
+    }
+
     void closeParts() {
+        hasSnapshots = false;
         parts.forEach(part -> part.read().close());
     }
 
@@ -118,7 +125,6 @@ public final class LargeReply {
         private final byte[] piece = new byte[ReplyPieces.PIECE_BYTES];
         private int pieceBytes;
         private long workingBytes;
-        private boolean hasSnapshots = true;
         private long spaceCheckedMillis;
         private long blockingMillis;
 
@@ -152,7 +158,6 @@ public final class LargeReply {
                 }
                 write(bytes, from, bytes.length - from);
             } finally {
-                hasSnapshots = false;
                 closeParts();
             }
             send(); // the last piece may wait for the client, and needs no snapshot
@@ -211,10 +216,9 @@ public final class LargeReply {
         /** The event loop cannot do this, because its commit may be waiting for that space. */
         private void checkSpace() {
             long elapsed = Math.abs(clock.millis() - spaceCheckedMillis);
-            if (hasSnapshots && elapsed >= CHECK_MILLIS) {
+            if (elapsed >= CHECK_MILLIS) {
                 spaceCheckedMillis = clock.millis();
-                boolean blocks = parts.stream().anyMatch(part -> part.read().blocksWrites());
-                blockingMillis = blocks ? blockingMillis + elapsed : 0;
+                blockingMillis = blocksWrites() ? blockingMillis + elapsed : 0;
                 if (blockingMillis > BLOCKING_MILLIS_MAX) {
                     throw new CancellationException(
                             "its snapshot retains disk space that writes need");

@@ -44,11 +44,13 @@ final class Evictor implements Chore {
     /** It does not wait if the live data exceeds its limit by this part, as it may at a start. */
     private static final int URGENT_PART = 8;
 
+    /** With less headroom than this part, the largest write that must succeed may not fit. */
+    private static final int SCARCE_PART = 12;
+
+    /** The most that counts as scarce, also without a bound. A cluster soon refuses writes then. */
+    private static final long SCARCE_BYTES_MAX = 40 << 20;
+
     private static final long ROOM_BYTES_MAX = 4 << 20;
-
-    /** A store without a bound is nearly full below this. A cluster then soon refuses writes. */
-    private static final long UNBOUNDED_ROOM_BYTES = 40 << 20;
-
     private static final long HOLD_MILLIS = 2;
     private static final int ROUND_KEYS_MAX = 2048;
 
@@ -101,10 +103,9 @@ final class Evictor implements Chore {
         keyspace.trackRecency(recency);
     }
 
-    /** Returns whether the writers of any store wait for room, or nearly. Thread-safe. */
+    /** Returns whether any store is so full that no snapshot should retain garbage. Thread-safe. */
     static boolean lacksRoom(LogKV store) {
-        long bound = store.diskBytesMax();
-        return store.headroomBytes() < (bound == 0 ? UNBOUNDED_ROOM_BYTES : 3 * roomBytes(bound));
+        return store.headroomBytes() < scarceBytes(store.diskBytesMax());
     }
 
     /** Fails a command that has added data, if the data is at its limit and cannot be evicted. */
@@ -275,16 +276,22 @@ final class Evictor implements Chore {
         }
     }
 
+    /**
+     * The store would refuse a write at once if a snapshot retains all garbage, so writers wait.
+     */
     private boolean hasRoom() {
         try {
-            return committer.hasRoomFor(roomBytes(bytesMax));
+            return committer.hasRoomFor(Math.min(bytesMax / ROOM_PART, ROOM_BYTES_MAX))
+                    && !(work.clients().hasLargeReplies()
+                            && !committer.hasRoomFor(scarceBytes(bytesMax) / 2)
+                            && work.clients().largeRepliesBlockWrites());
         } catch (RuntimeException _) {
             return true; // the store is closed or has failed, which the commands report
         }
     }
 
-    private static long roomBytes(long bound) {
-        return Math.min(bound / ROOM_PART, ROOM_BYTES_MAX);
+    private static long scarceBytes(long bound) {
+        return bound == 0 ? SCARCE_BYTES_MAX : Math.min(bound / SCARCE_PART, SCARCE_BYTES_MAX);
     }
 
     private boolean isStarved() {

@@ -127,10 +127,11 @@ public final class Overlay {
 
     /** Returns whether its store meets a condition, and has changed since its snapshot. */
     public boolean isOutdatedIn(Predicate<LogKV> condition) {
+        SharedSnapshot seen = snapshot; // the thread that reads a frozen overlay may drain it
         return store != null
-                && snapshot != null
+                && seen != null
                 && condition.test(store)
-                && store.stats().sequence() > snapshot.get().sequence();
+                && store.stats().sequence() > seen.get().sequence();
     }
 
     /** Fails all further use of some buckets in this round. */

@@ -110,38 +110,51 @@ class EvictionTest {
     @ParameterizedTest
     @ValueSource(longs = {0, BOUND})
     @Timeout(60)
-    void slowReaders_whoseSnapshotsTakeTheRoom_areClosed(long bytesMax) {
+    void slowReaders_whoseSnapshotsTakeTheRoom_areClosedWhileWritersWait(long bytesMax) {
         var millis = new AtomicLong();
-        var isFull = new AtomicBoolean();
-        ServerOptions options =
+        var isScarce = new AtomicBoolean();
+        ServerOptions.Builder options =
                 ServerOptions.builder()
                         .port(0)
                         .memoryBytes(16 << 20)
-                        .clock(() -> Instant.ofEpochMilli(millis.get()))
-                        .build();
+                        .clock(() -> Instant.ofEpochMilli(millis.get()));
+        if (bytesMax > 0) {
+            options.diskBytesMax(bytesMax);
+        }
         try (LogKV store = LogKV.inMemory()) {
             InvocationHandler full =
                     (_, method, arguments) ->
                             switch (method.getName()) {
-                                case "diskBytesMax" -> isFull.get() ? bytesMax : 0;
-                                case "headroomBytes" -> isFull.get() ? 0 : Long.MAX_VALUE;
+                                case "diskBytesMax" -> bytesMax;
+                                case "headroomBytes" -> isScarce.get() ? BOUND / 16 : BOUND;
+                                case "liveBytes" -> 0L;
                                 default -> method.invoke(store, arguments);
                             };
-            try (LogKVServer server = LogKVServer.start(proxy(full), options);
+            try (LogKVServer server = LogKVServer.start(proxy(full), options.build());
                     var first = new RespClient(server.address());
                     var second = new RespClient(server.address());
-                    var client = new RespClient(server.address())) {
+                    var client = new RespClient(server.address());
+                    var writer = new RespClient(server.address())) {
                 client.run("SETRANGE long 100000000 x");
                 first.send("GET", "long").flush();
                 second.send("GET", "long").flush();
                 client.runUntil("PING", _ -> store.stats().snapshots() == 2);
                 client.run("DEL long");
+                isScarce.set(true);
+                if (bytesMax > 0) {
+                    client.runUntil(
+                            "INFO clients",
+                            info -> {
+                                writer.send("SET", "k", "v").flush();
+                                return info.contains("parked_clients:1");
+                            });
+                }
 
-                isFull.set(true);
                 millis.set(3000);
 
                 client.runUntil("INFO stats", info -> info.contains("evicted_clients:2"));
                 assertThat(store.stats().snapshots()).isZero();
+                assertThat(writer.run("SET k v")).isEqualTo("+OK");
             }
         }
     }
