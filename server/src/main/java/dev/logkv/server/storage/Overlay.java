@@ -125,6 +125,15 @@ public final class Overlay {
         return frozen;
     }
 
+    /** Returns whether its store meets a condition, and has changed since its snapshot. */
+    public boolean isOutdatedIn(Predicate<LogKV> condition) {
+        SharedSnapshot seen = snapshot; // the thread that reads a frozen overlay may drain it
+        return store != null
+                && seen != null
+                && condition.test(store)
+                && store.stats().sequence() > seen.get().sequence();
+    }
+
     /** Fails all further use of some buckets in this round. */
     public void refuse(Predicate<String> names, CommandException error) {
         isRefused = names;
