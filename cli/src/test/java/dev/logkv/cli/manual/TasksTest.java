@@ -87,7 +87,7 @@ class TasksTest {
             replace-node.md#check-the-cluster
             replace-node.md#replace-a-machine
             $ crash 7002; crash 7004
-            lost-majority.md#found-a-new-cluster-from-the-survivors
+            lost-majority.md#create-a-new-cluster-from-the-survivors
             $ redis-cli -p 7001 get order:1
             "paid"
             """;
