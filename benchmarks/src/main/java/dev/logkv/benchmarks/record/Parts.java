@@ -231,15 +231,15 @@ final class Parts {
                             a hot key meanwhile."""),
                     new Part(
                             "server-large",
-                            "Server: a large store",
+                            "Server: more data than memory",
                             1_260,
                             List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
                             "server large --keys 60000000 --value-bytes 500 --memory-limit 3822"
                                     + " --load-seconds 3000 --seconds 10 --rest 90 --restarts 1",
                             "--keys 2000 --seconds 0.1 --rest 1 --samples 100 --write-seconds 0.2",
                             """
-                            30 GB of values, within the memory that the manual recommends for
-                            them. One pipelined connection loads the keys in scattered order,
+                            A large store: 30 GB, in the memory that the manual recommends for
+                            it. One pipelined connection loads the keys in scattered order,
                             and clients without pipelining then use random ones. The key count
                             and a sample are verified after the load and after each restart."""),
                     new Part(
