@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -283,21 +285,26 @@ class RoutingTest {
     }
 
     @Test
-    void requests_thatWaitForABusyLane_countTowardsTheInputLimit() throws Exception {
+    void requests_forABusyLanePastTheInputLimit_waitAndSucceed() throws Exception {
         node.restart(3, options -> options.memoryBytes(11 << 20));
         node.replica(0).holdNextCommit();
         node.send("SET b 1");
         HeldCommit commit = node.replica(0).awaitCommit();
-        String request = "SET b " + "v".repeat(550 << 10);
-        for (int writers = 1; writers <= 4; writers++) {
-            node.send(request);
-            int parts = writers + 2;
-            node.client().runUntil("CLIENT LIST", list -> list.split("cmd=set").length == parts);
+        String value = "v".repeat(600 << 10);
+        try (var threads = Executors.newCachedThreadPool()) {
+            List<Future<String>> replies =
+                    Stream.generate(node::connect)
+                            .limit(5)
+                            .map(writer -> threads.submit(() -> writer.call("SET", "b", value)))
+                            .toList();
+            node.client().runUntil("CLIENT LIST", list -> list.split("cmd=set").length > 2);
+            node.expect("SET a 1", "+OK");
+
+            commit.succeed();
+
+            for (Future<String> reply : replies) {
+                assertThat(reply.get()).isEqualTo("+OK");
+            }
         }
-
-        node.send("SET b " + "v".repeat(700 << 10));
-
-        node.client().runUntil("INFO stats", info -> info.contains("evicted_clients:1"));
-        commit.succeed();
     }
 }
