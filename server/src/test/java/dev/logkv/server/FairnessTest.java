@@ -202,6 +202,48 @@ class FairnessTest {
         assertThat(subscriber.isClosed).isTrue();
     }
 
+    @Test
+    void slowSender_ofAModestRequest_doesNotHoldUpALargeOne() {
+        String upload = request("SET", "slow", "v".repeat(300_000));
+        Peer slow = connect(1, upload.substring(0, 200_000)).getFirst();
+        run();
+        List<Peer> large = connect(1, request("EXISTS", VALUE.repeat(3), VALUE.repeat(3)));
+        for (int from = 200_000; from < 260_000; from += 2000) {
+            slow.send(upload.substring(from, from + 2000));
+            tick(1);
+        }
+        assertOutput(large, ":0\r\n");
+
+        slow.send(upload.substring(260_000));
+        run();
+        assertOutput(List.of(slow), OK);
+    }
+
+    @Test
+    void scarceOutput_closesOnlyItsHolders_andRepeatsNeitherPopsNorRecords() {
+        String large = "v".repeat(900_000);
+        connect(1, SET + request("SET", "large", large) + request("RPUSH", "jobs", VALUE));
+        run();
+        Peer modest = connect(1, GET).getFirst();
+        List<Peer> holders = connect(3, "GETEX large\r\n");
+        peers.forEach(peer -> peer.readsBytes = 0);
+        run();
+        List<Peer> waiting = connect(1, GET);
+        List<Peer> worker = connect(1, "BLPOP jobs 1\r\n");
+        connect(1, "MULTI\r\n" + "INCR n\r\n".repeat(300) + GET + "EXEC\r\n");
+        run();
+        assertOutput(waiting, "");
+        assertOutput(worker, "*2\r\n$4\r\njobs\r\n" + REPLY);
+
+        tick(60);
+        Peer observer = connect(1, "INFO commandstats\r\n").getFirst();
+        run();
+        assertOutput(waiting, REPLY);
+        assertThat(holders).allMatch(peer -> peer.isClosed);
+        assertThat(modest.isClosed).isFalse();
+        assertThat(observer.output).contains("cmdstat_incr:calls=300,");
+    }
+
     private static void assertOutput(List<Peer> some, String expected) {
         for (Peer peer : some) {
             assertThat(peer.output.toString().replace(VALUE, "VALUE"))

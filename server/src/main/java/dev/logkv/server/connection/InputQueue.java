@@ -30,6 +30,7 @@ final class InputQueue {
         private boolean waits;
         private long checkedBytes;
         private int idleTicks;
+        private int firstTicks;
 
         Place(Client client) {
             requestNumber = client.session().requestNumber();
@@ -126,19 +127,33 @@ final class InputQueue {
                 leave(client);
             }
         }
+        // A slow sender of a modest request must not reserve the room for the largest one.
+        Map.Entry<Client, Place> first = places.firstEntry();
+        if (hasWaiting
+                && first != null
+                && ++first.getValue().firstTicks >= PATIENCE_TICKS
+                && claimedBytes <= sharedBytes + sharedBytes / 2) {
+            first.getValue().firstTicks = 0;
+            places.putLast(first.getKey(), first.getValue());
+            resumeWaiting();
+        }
     }
 
     private void leave(Client client) {
         Place left = places.remove(client);
         claimedBytes -= left == null ? 0 : left.claimedBytes;
         if (left != null && hasWaiting) {
-            hasWaiting = false;
-            places.forEach(
-                    (other, place) -> {
-                        if (place.waits) {
-                            other.updateReading();
-                        }
-                    });
+            resumeWaiting();
         }
+    }
+
+    private void resumeWaiting() {
+        hasWaiting = false;
+        places.forEach(
+                (other, place) -> {
+                    if (place.waits) {
+                        other.updateReading();
+                    }
+                });
     }
 }

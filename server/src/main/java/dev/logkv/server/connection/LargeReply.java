@@ -218,6 +218,8 @@ public final class LargeReply {
             long elapsed = Math.abs(clock.millis() - spaceCheckedMillis);
             if (elapsed >= CHECK_MILLIS) {
                 spaceCheckedMillis = clock.millis();
+                // One sample after a long gap must not decide.
+                elapsed = Math.min(elapsed, BLOCKING_MILLIS_MAX / 2);
                 blockingMillis = blocksWrites() ? blockingMillis + elapsed : 0;
                 if (blockingMillis > BLOCKING_MILLIS_MAX) {
                     throw new CancellationException(

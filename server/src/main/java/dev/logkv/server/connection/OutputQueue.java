@@ -1,10 +1,14 @@
 package dev.logkv.server.connection;
 
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,7 @@ public final class OutputQueue {
             woken = null;
         } else if (clients.outputBytes() > scarceBytes
                 && request.gather() == null
+                && !request.command().has(Flag.BLOCKING) // it would pop for a client that has left
                 && request.place() != Retry.Place.THREAD
                 && !request.runs(
                         client.session(),
@@ -82,7 +87,7 @@ public final class OutputQueue {
         } else if (--ticksLeft <= 0) {
             dueBytes.entrySet()
                     .removeIf(due -> due.getKey().output().sentBytes() >= due.getValue());
-            dueBytes.keySet().forEach(clients::killForOutput);
+            closeOverdue();
             if (ticksLeft == 0 && !hasWoken && clients.outputBytes() > scarceBytes) {
                 clients.killForOutput(clients.slowest()); // messages replace what it reads
             }
@@ -98,5 +103,21 @@ public final class OutputQueue {
         }
         woken = null; // it may have ended, or wait for something else
         resume();
+    }
+
+    /** Closes those that hold the most, and the others only as far as that leaves no room. */
+    private void closeOverdue() {
+        List<Client> overdue = new ArrayList<>(dueBytes.keySet());
+        overdue.sort(
+                Comparator.comparing((Client client) -> client.session().isNoEvict())
+                        .thenComparingLong(client -> -client.output().unreadBytes()));
+        long most = overdue.isEmpty() ? 0 : overdue.getFirst().output().unreadBytes();
+        for (Client client : overdue) {
+            if (clients.outputBytes() > scarceBytes
+                    || (client.output().unreadBytes() > most / 2
+                            && !client.session().isNoEvict())) {
+                clients.killForOutput(client);
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Recency;
 import dev.logkv.server.keyspace.Victim;
@@ -105,7 +106,11 @@ final class Evictor implements Chore {
 
     /** Returns whether any store is so full that no snapshot should retain garbage. Thread-safe. */
     static boolean lacksRoom(LogKV store) {
-        return store.headroomBytes() < scarceBytes(store.diskBytesMax());
+        try {
+            return store.headroomBytes() < scarceBytes(store.diskBytesMax());
+        } catch (LogKVException.Io _) {
+            return false; // the free space is unknown
+        }
     }
 
     /** Fails a command that has added data, if the data is at its limit and cannot be evicted. */

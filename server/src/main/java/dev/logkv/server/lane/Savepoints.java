@@ -266,5 +266,8 @@ final class Savepoints {
     private void forbidParking(Execution execution) {
         execution.forbidParking();
         tally.release();
+        if (execution.isNested()) { // its records are out, so it cannot be postponed either
+            work.outbox().replies().postponeAbove(Long.MAX_VALUE);
+        }
     }
 }

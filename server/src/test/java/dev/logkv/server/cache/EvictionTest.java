@@ -150,9 +150,12 @@ class EvictionTest {
                             });
                 }
 
-                millis.set(3000);
-
-                client.runUntil("INFO stats", info -> info.contains("evicted_clients:2"));
+                client.runUntil(
+                        "INFO stats",
+                        info -> {
+                            millis.set(millis.get() == 0 ? 1000 : 0); // too little for a stall
+                            return info.contains("evicted_clients:2");
+                        });
                 assertThat(store.stats().snapshots()).isZero();
                 assertThat(writer.run("SET k v")).isEqualTo("+OK");
             }

@@ -68,7 +68,7 @@ public final class ServerCommands {
                 .runs(ServerCommands::version);
         group.node("time", 1, "")
                 .noKeys()
-                .ordinary(FAST, IN_SCRIPTS, STATELESS, Flag.HANDSHAKE)
+                .ordinary(FAST, IN_SCRIPTS, STATELESS)
                 .runs(ServerCommands::time);
         group.node("role", 1, "")
                 .noKeys()
