@@ -40,5 +40,5 @@ services:
 
   configured:
     image: logkv
-    command: redis-server /usr/local/etc/redis/redis.conf --timeout 300
-    volumes: [./redis.conf:/usr/local/etc/redis/redis.conf:ro]
+    command: redis-server /etc/redis/redis.conf --timeout 300
+    volumes: [./redis.conf:/etc/redis/redis.conf:ro]

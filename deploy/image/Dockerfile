@@ -9,7 +9,7 @@ RUN groupadd --gid 999 redis \
     && useradd --uid 999 --non-unique --gid redis --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin valkey \
     && apt-get update \
     && apt-get install -y --no-install-recommends curl opendoas redis-tools \
-    && rm -rf /var/lib/apt/lists/* \
+    && rm -rf /var/lib/apt/lists/* /etc/redis /var/lib/redis /var/log/redis \
     && groupadd --gid 10001 logkv \
     && useradd --uid 10001 --gid logkv --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin logkv \
     && install -d -o logkv -g logkv -m 1777 /data \
@@ -49,6 +49,7 @@ USER 10001:10001
 WORKDIR /data
 VOLUME /data
 EXPOSE 6379 9121 16379
-HEALTHCHECK --interval=10s --timeout=6s --start-period=1m CMD ["logkv-health", "ready"]
+# The first start may load the data of a Redis. The start period ends with the first success.
+HEALTHCHECK --interval=10s --timeout=6s --start-period=15m CMD ["logkv-health", "ready"]
 ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["redis-server"]

@@ -6,6 +6,14 @@ case ${1:-} in
 -h | --help) exec logkv serve --help ;;
 esac
 
+# Bitnami's images have another directory, and take their settings from variables.
+if [ -d /bitnami ]; then
+    echo "logkv: mount Redis's data at /data instead of below /bitnami, and give the settings as arguments" >&2
+    exit 2
+fi
+[ -z "${LOGKV_ALLOW_NO_PASSWORD:-}" ] || [ -z "${REDIS_PASSWORD:-}${VALKEY_PASSWORD:-}" ] ||
+    echo "logkv: warning: REDIS_PASSWORD and VALKEY_PASSWORD set no password; use LOGKV_PASSWORD" >&2
+
 # Redis keeps its data in the working directory, where a service may have mounted its volume.
 if [ "${LOGKV_DIR:-}" = /data/store ] && [ ! -e /data/store ] && [ "$PWD" != / ] && mountpoint -q .; then
     export LOGKV_DIR="$PWD/store"

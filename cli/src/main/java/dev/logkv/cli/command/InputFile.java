@@ -4,6 +4,8 @@ import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +30,11 @@ public record InputFile(Path path) {
         if (isStandardInput()) {
             return ProgressBar.UNKNOWN;
         }
-        if (!Files.exists(path)) {
+        try {
+            var _ = Files.size(path);
+        } catch (AccessDeniedException _) {
+            throw CommandFailure.badInput("cannot read " + path + ": permission denied");
+        } catch (FileSystemException _) {
             throw CommandFailure.badInput("there is no file " + path);
         }
         if (Files.isDirectory(path)) {

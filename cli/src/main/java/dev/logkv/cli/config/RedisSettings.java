@@ -124,7 +124,11 @@ public final class RedisSettings {
                 if (directive.values().size() != 1) {
                     throw new IllegalArgumentException("'" + name + "' needs exactly one value");
                 }
-                setIf(!value.isEmpty(), directive, Schema.PASSWORD, directive.value());
+                if (value.isEmpty()) {
+                    notes.add("'" + name + "' is empty, so it sets no password");
+                } else {
+                    set(directive, Schema.PASSWORD, directive.value());
+                }
             }
             case "dir" -> set(directive, name, Path.of(directive.value(), "store").toString());
             case "appendfsync" -> setIf(value.equals("always"), directive, "sync", Schema.YES);

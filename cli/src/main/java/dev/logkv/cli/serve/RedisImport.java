@@ -15,10 +15,12 @@ import dev.logkv.cli.migrate.SavedData;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.client.Endpoint;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -71,6 +73,11 @@ final class RedisImport {
         ServerLog.info("loading the data of Redis from " + files);
         try {
             load(files, options, streams);
+        } catch (AccessDeniedException | FileNotFoundException e) {
+            streams.say(
+                    "the user %s must be able to read Redis's files, and to write to their directory"
+                            .formatted(System.getProperty("user.name")));
+            throw e;
         } catch (CommandFailure | IOException | UncheckedIOException e) {
             streams.say(
                     "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
@@ -86,9 +93,15 @@ final class RedisImport {
                             .formatted(files, store));
         }
         if (!files.isEmpty()) {
-            ServerLog.info(files + " were loaded earlier, and lack all writes since then");
+            warnOfStale(files);
         }
         return !files.isEmpty();
+    }
+
+    private static void warnOfStale(List<Path> files) {
+        ServerLog.warn(
+                "LogKV has loaded %s, but never updates Redis's files, not even for BGSAVE. Replace any job that copies them with --backup, and move them away to end this warning"
+                        .formatted(files));
     }
 
     private void load(List<Path> files, ServerOptions.Builder options, Streams streams)
@@ -105,7 +118,8 @@ final class RedisImport {
                 List<String> identities = identities(RedisFiles.all(redis));
                 String summary = loadInto(scratch, files, options, streams);
                 if (!identities.equals(identities(RedisFiles.all(redis)))) {
-                    throw CommandFailure.unusable("Redis's files changed while they were loaded; stop Redis first");
+                    throw CommandFailure.unusable(
+                            "Redis's files changed while they were loaded; stop Redis first");
                 }
                 lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));
                 lock.force(true);

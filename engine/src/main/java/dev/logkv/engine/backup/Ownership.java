@@ -32,7 +32,8 @@ record Ownership(
     /** How far the clocks of two machines may differ, in milliseconds. */
     private static final long SKEW_MILLIS = 2_000;
 
-    private static final String ADOPT = "back it up once with --adopt (Backup.adopting)";
+    private static final String ADOPT =
+            "back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java)";
 
     /** A store, with the time of its last write. */
     record Store(Head.Owner id, Location location, long nextSequence, long lastMillis) {
