@@ -127,10 +127,8 @@ final class RedisImport {
                 try (FileChannel parent = FileChannel.open(store.resolveSibling(""))) {
                     parent.force(true);
                 }
-                ServerLog.info(
-                        "loaded "
-                                + summary
-                                + "; new writes go to LogKV's store, not to Redis's files");
+                ServerLog.info("loaded " + summary);
+                warnOfStale(files);
             } finally {
                 TemporaryPath.deleteTree(scratch);
             }
