@@ -48,7 +48,7 @@ def compose_service_as_a_normal_user():
 
     command, health = commands(**service["environment"])
     server = serve("compose", *command)
-    run(*health)
+    assert run(*health) == "ok"
     expect("NOAUTH", redis("get", "btc"))
     assert redis("eval", "return redis.call('set', 'btc', '4411.99')", 0, password=PASSWORD) == "OK"
     assert Path("data/store").stat().st_uid == 10001

@@ -23,10 +23,12 @@ set -- "http${LOGKV_TLS_CERT:+s}://$host:$LOGKV_HTTP_PORT$path"
 answer=$(printf 'Authorization: Basic %s\n' "$(printf 'default:%s' "$password" | base64 -w 0)" |
     curl --silent --show-error --max-time 5 --noproxy '*' --insecure --write-out '%{http_code}' \
         --header 'Host: localhost' --header @- "$@")
-echo "$answer"
+body=${answer%???}
+status=${answer#"$body"}
+printf %s "$body"
+[ "$status" != 200 ] || exit 0
+
 # The variables lack a password that --requirepass has set. The check then only shows that the server answers.
-case $answer in
-*200) ;;
-*401) [ -z "$password" ] && [ "$path" != /health/leader ] || exit 22 ;;
-*) exit 22 ;; # as from curl --fail
-esac
+[ "$status" != 401 ] || [ -n "$password" ] || [ "$path" = /health/leader ] || exit 0
+echo "logkv-health: the server has answered with status $status" >&2
+exit 22 # as curl --fail does
