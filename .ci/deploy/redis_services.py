@@ -138,6 +138,12 @@ def service_with_a_configuration_file() -> None:
     assert stop(server) == 0
 
 
+def volume_of_bitnami_is_not_served_as_empty() -> None:
+    os.makedirs("root/bitnami/redis/data")
+    refused("mount Redis's data at /data", *commands("photos")[0])
+    shutil.rmtree("root/bitnami")
+
+
 STEPS = (service_without_a_password_runs_bullmq, service_with_a_bind_mount_of_root, service_with_a_snapshot_of_redis,
          service_with_a_password_and_an_append_only_file, read_only_cache_under_the_name_of_valkey,
-         service_with_a_configuration_file)
+         service_with_a_configuration_file, volume_of_bitnami_is_not_served_as_empty)
