@@ -75,7 +75,7 @@
             <artifactId>logkv-testkit</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- The tests use the plain connection: no pools, JSON or tokens. -->
+        <!-- The tests use only its hash slots, as a reference. -->
         <dependency>
             <groupId>redis.clients</groupId>
             <artifactId>jedis</artifactId>

@@ -47,7 +47,7 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The server's test client and its drivers of redis-server are shared. -->
+                        <!-- The server's drivers of redis-server are shared. -->
                         <id>default-testCompile</id>
                         <configuration>
                             <compileSourceRoots combine.children="append">
@@ -59,7 +59,6 @@
                                 <include>**/RedisProcess.java</include>
                                 <include>**/RedisSuite.java</include>
                                 <include>**/Resources.java</include>
-                                <include>**/RespClient.java</include>
                                 <include>**/SuiteComparison.java</include>
                             </testIncludes>
                         </configuration>

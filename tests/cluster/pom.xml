@@ -35,6 +35,11 @@
             <artifactId>logkv-lua</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Puts the elections of Ratis into the nodes' logs. -->
         <dependency>
             <groupId>org.slf4j</groupId>

@@ -8,7 +8,7 @@ import dev.logkv.build.ColdStore;
 import dev.logkv.build.Needs;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
-import dev.logkv.server.testing.RespClient;
-import dev.logkv.server.testing.RespClient.Aggregate;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
+import dev.logkv.testkit.RespClient.Aggregate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SlowDisk;
 import java.io.IOException;

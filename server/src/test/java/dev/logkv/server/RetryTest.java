@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.build.ColdStore;
 import dev.logkv.server.testing.AclFiles;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

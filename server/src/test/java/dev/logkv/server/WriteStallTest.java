@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,14 @@
 package dev.logkv.cli.manual;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.logkv.build.Utf8;
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.exceptions.JedisDataException;
-import redis.clients.jedis.exceptions.JedisMovedDataException;
 
 /** As much of {@code redis-cli [-c] -p PORT [COMMAND]} as the tutorials use. */
 final class RedisCliStandIn {
@@ -31,26 +33,20 @@ final class RedisCliStandIn {
     }
 
     private static String send(int port, boolean follows, List<String> command) {
-        try (var connection = new Connection("127.0.0.1", port)) {
-            connection.setSoTimeout(60_000);
-            connection.sendCommand(
-                    () -> command.getFirst().getBytes(UTF_8),
-                    command.stream().skip(1).toArray(String[]::new));
-            return switch (connection.getOne()) {
-                case null -> "(nil)";
-                case Long number -> "(integer) " + number;
-                case byte[] bytes -> quoted(new String(bytes, UTF_8));
+        try (var client = new RespClient(new InetSocketAddress("127.0.0.1", port))) {
+            Reply reply = client.ask(command.stream().map(Utf8::bytes).toArray());
+            if (follows && reply.errorCode().equals("MOVED")) {
+                return send(reply.movedTo().getPort(), true, command);
+            }
+            String text = new String(reply.text().getBytes(ISO_8859_1), UTF_8);
+            return switch (reply.type()) {
+                case '_' -> "(nil)";
+                case ':' -> "(integer) " + text;
+                case '-' -> "(error) " + text;
+                case '+' -> text;
+                case '$' -> '"' + text + '"';
                 default -> throw new UnsupportedOperationException("the reply to " + command);
             };
-        } catch (JedisDataException e) {
-            return follows && e instanceof JedisMovedDataException moved
-                    ? send(moved.getTargetNode().getPort(), true, command)
-                    : "(error) " + e.getMessage();
         }
-    }
-
-    /** Jedis does not distinguish a status from a bulk string. */
-    private static String quoted(String reply) {
-        return reply.equals("OK") || reply.equals("PONG") ? reply : '"' + reply + '"';
     }
 }

@@ -2,18 +2,16 @@ package dev.logkv.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import redis.clients.jedis.CommandArguments;
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.exceptions.JedisConnectionException;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * A test's own connection to a server on loopback. It shares no code with the command. Strings
@@ -22,7 +20,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class Server implements AutoCloseable {
 
     final int port;
-    private final Map<Integer, Connection> connections = new ConcurrentHashMap<>();
+    private final Map<Integer, RespClient> connections = new ConcurrentHashMap<>();
     private String login = "";
 
     Server(int port) {
@@ -67,37 +65,25 @@ final class Server implements AutoCloseable {
     }
 
     private Object callAt(int nodePort, Object... words) {
-        var arguments = new CommandArguments(() -> bytes(words[0]));
-        Stream.of(words).skip(1).forEach(word -> arguments.add(bytes(word)));
         try {
-            return decode(
-                    connections
-                            .computeIfAbsent(nodePort, Server::connect)
-                            .executeCommand(arguments));
-        } catch (JedisDataException e) {
-            return "-" + e.getMessage();
-        } catch (JedisConnectionException e) {
-            Optional.ofNullable(connections.remove(nodePort)).ifPresent(Connection::close);
+            return decode(connections.computeIfAbsent(nodePort, Server::connect).ask(words));
+        } catch (UncheckedIOException e) {
+            Optional.ofNullable(connections.remove(nodePort)).ifPresent(RespClient::close);
             throw e;
         }
     }
 
-    private static Connection connect(int port) {
-        var connection = new Connection("127.0.0.1", port);
-        connection.connect(); // which resets the timeout
-        connection.setSoTimeout(60_000);
-        return connection;
+    private static RespClient connect(int port) {
+        return new RespClient(new InetSocketAddress("127.0.0.1", port));
     }
 
-    private static byte[] bytes(Object word) {
-        return word.toString().getBytes(StandardCharsets.ISO_8859_1);
-    }
-
-    private static Object decode(Object reply) {
-        return switch (reply) {
-            case byte[] bytes -> new String(bytes, StandardCharsets.ISO_8859_1);
-            case List<?> list -> list.stream().map(Server::decode).toList();
-            case null, default -> reply;
+    private static Object decode(Reply reply) {
+        return switch (reply.type()) {
+            case '_' -> null;
+            case ':' -> reply.integer();
+            case '-' -> reply.toString();
+            case '*' -> reply.elements().stream().map(Server::decode).toList();
+            default -> reply.text();
         };
     }
 
@@ -134,6 +120,6 @@ final class Server implements AutoCloseable {
 
     @Override
     public void close() {
-        connections.values().forEach(Connection::close);
+        connections.values().forEach(RespClient::close);
     }
 }

@@ -10,6 +10,7 @@ import dev.logkv.cli.Ports;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Starts servers for a test, and stops them after it. */
 final class Servers implements AfterEachCallback {
@@ -166,7 +166,7 @@ final class Servers implements AfterEachCallback {
                     assertThat(process.isAlive()).as("%s is running", command).isTrue();
                     try {
                         return server.text("PING").equals("PONG");
-                    } catch (JedisConnectionException _) {
+                    } catch (UncheckedIOException _) {
                         return false;
                     }
                 });

@@ -1,17 +1,17 @@
 package dev.logkv.cli.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.Protocol.Command;
 
 /** Fills each kind of a server's memory, and checks the replies. Not thread-safe. */
 final class MemoryLoad implements AutoCloseable {
@@ -37,7 +37,7 @@ final class MemoryLoad implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<Socket> slowReaders = new ArrayList<>();
     private final int port;
-    private final Connection client;
+    private final RespClient client;
     private long steps;
     private long writes;
     private long writtenBytes;
@@ -45,23 +45,22 @@ final class MemoryLoad implements AutoCloseable {
 
     MemoryLoad(int port) {
         this.port = port;
-        client = new Connection("127.0.0.1", port);
-        client.connect();
-        client.setSoTimeout(60_000);
-        call(Command.SET, "large", "x".repeat(1 << 20));
-        call(Command.FUNCTION, "LOAD", RETAINING);
-        call(Command.FCALL, "retain", "1", "large");
+        client = new RespClient(new InetSocketAddress("127.0.0.1", port));
+        assertThat(client.call("SET", "large", "x".repeat(1 << 20))).isEqualTo("+OK");
+        assertThat(client.call("FUNCTION", "LOAD", RETAINING)).isEqualTo("retaining");
+        assertThat(client.run("FCALL retain 1 large")).isEqualTo(":6000");
     }
 
     void step() throws IOException {
         write();
         read();
-        assertThat(call(Command.EVAL, COUNTING, "1", "steps")).isEqualTo(++steps);
+        assertThat(client.ask("EVAL", COUNTING, 1, "steps").integer()).isEqualTo(++steps);
         if (steps % 10 == 0) {
             String script =
                     "redis.call('incr', KEYS[1]) " + HUNGRY.get((int) (aborts++ % HUNGRY.size()));
-            assertThatThrownBy(() -> call(Command.EVAL, script, "1", "steps"))
-                    .hasMessageContaining("had no effects");
+            assertThat(client.call("EVAL", script, 1, "steps"))
+                    .startsWith("-")
+                    .contains("had no effects");
         }
         if (steps % 50 == 5) {
             replaceSlowReaders();
@@ -90,19 +89,19 @@ final class MemoryLoad implements AutoCloseable {
         for (int i = 0; i < BATCH; i++) {
             long number = writes++ % KEYS_MAX;
             byte[] value = value(number);
-            client.sendCommand(Command.SET, key(number), value);
+            client.send("SET", key(number), value);
             writtenBytes += value.length;
         }
-        client.getMany(BATCH).forEach(reply -> assertThat(reply).isEqualTo("OK".getBytes(UTF_8)));
+        assertThat(client.read(BATCH)).containsOnly("+OK");
     }
 
     private void read() {
         long[] numbers = random.longs(BATCH / 40, 0, Math.min(writes, KEYS_MAX)).toArray();
         for (long number : numbers) {
-            client.sendCommand(Command.GET, key(number));
+            client.send("GET", key(number));
         }
         for (long number : numbers) {
-            assertThat(client.getOne()).isEqualTo(value(number));
+            assertThat(client.read().getBytes(ISO_8859_1)).isEqualTo(value(number));
         }
     }
 
@@ -120,11 +119,6 @@ final class MemoryLoad implements AutoCloseable {
         while (!slowReaders.isEmpty()) {
             slowReaders.removeLast().close();
         }
-    }
-
-    private Object call(Command command, String... arguments) {
-        client.sendCommand(command, arguments);
-        return client.getOne();
     }
 
     private static byte[] key(long number) {

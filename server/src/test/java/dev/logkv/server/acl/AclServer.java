@@ -3,8 +3,8 @@ package dev.logkv.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.AclFiles;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;

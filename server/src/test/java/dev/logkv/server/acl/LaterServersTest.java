@@ -2,7 +2,7 @@ package dev.logkv.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

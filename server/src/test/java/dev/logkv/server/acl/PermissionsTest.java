@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.testing.AclFiles;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import dev.logkv.build.InSuite;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.RedisProcess;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

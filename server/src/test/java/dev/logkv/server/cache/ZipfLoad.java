@@ -2,7 +2,7 @@ package dev.logkv.server.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;

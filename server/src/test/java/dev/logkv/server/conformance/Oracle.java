@@ -1,7 +1,7 @@
 package dev.logkv.server.conformance;
 
 import dev.logkv.server.resp.Numbers;
-import dev.logkv.server.testing.RespClient.Aggregate;
+import dev.logkv.testkit.RespClient.Aggregate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

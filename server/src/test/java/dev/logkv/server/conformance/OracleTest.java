@@ -2,7 +2,7 @@ package dev.logkv.server.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient.Aggregate;
+import dev.logkv.testkit.RespClient.Aggregate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

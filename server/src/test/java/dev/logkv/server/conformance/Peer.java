@@ -2,8 +2,8 @@ package dev.logkv.server.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
-import dev.logkv.server.testing.RespClient.Aggregate;
+import dev.logkv.testkit.RespClient;
+import dev.logkv.testkit.RespClient.Aggregate;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.logkv.server.conformance;
 
-import dev.logkv.server.testing.RespClient.Aggregate;
+import dev.logkv.testkit.RespClient.Aggregate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

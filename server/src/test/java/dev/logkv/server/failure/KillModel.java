@@ -2,7 +2,7 @@ package dev.logkv.server.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import dev.logkv.server.ServerOptions;
 import dev.logkv.server.failure.KillModel.Operation;
 import dev.logkv.server.failure.KillProgram.Fault;
 import dev.logkv.server.testing.ChildServer;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

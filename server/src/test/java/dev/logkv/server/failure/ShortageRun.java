@@ -6,7 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ReplyException;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.task.ThreadScheduler;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

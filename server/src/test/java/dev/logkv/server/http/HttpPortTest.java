@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.TestIdentity;
 import dev.logkv.server.testing.AclFiles;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.server.LogKVServer;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

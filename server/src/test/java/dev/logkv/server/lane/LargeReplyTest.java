@@ -2,8 +2,8 @@ package dev.logkv.server.lane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

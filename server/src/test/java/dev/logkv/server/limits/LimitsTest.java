@@ -2,8 +2,8 @@ package dev.logkv.server.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

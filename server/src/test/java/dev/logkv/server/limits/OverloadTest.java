@@ -5,7 +5,7 @@ import static dev.logkv.server.limits.SmallHeapServer.outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Effort;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;

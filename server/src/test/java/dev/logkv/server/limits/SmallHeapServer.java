@@ -3,9 +3,9 @@ package dev.logkv.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.ChildServer;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.ServerProgram;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;

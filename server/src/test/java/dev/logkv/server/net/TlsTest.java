@@ -9,7 +9,7 @@ import dev.logkv.build.TestIdentity;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.testing.RespClient;
+import dev.logkv.testkit.RespClient;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.UncheckedIOException;

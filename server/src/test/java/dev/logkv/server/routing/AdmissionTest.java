@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

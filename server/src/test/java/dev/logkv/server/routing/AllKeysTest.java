@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,8 +4,8 @@ import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.Topology;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -4,8 +4,8 @@ import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.AclFiles;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.logkv.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.FakeCluster;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestNode;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.testkit.RespClient;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

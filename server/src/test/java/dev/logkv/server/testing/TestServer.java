@@ -9,6 +9,7 @@ import dev.logkv.Range;
 import dev.logkv.build.ColdStore;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.testkit.RespClient;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.server.keyspace.Names;
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.logkv.server.type;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.util.ArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;

@@ -18,6 +18,8 @@
  * {@link Shrinker} minimizes a failing run.
  *
  * <p><b>Compatibility tests.</b> {@link GoldenStore} opens stores that earlier releases wrote.
+ *
+ * <p><b>Server tests.</b> {@link RespClient} is their client.
  */
 @NullMarked
 package dev.logkv.testkit;

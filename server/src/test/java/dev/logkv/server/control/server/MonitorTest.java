@@ -2,8 +2,8 @@ package dev.logkv.server.control.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;

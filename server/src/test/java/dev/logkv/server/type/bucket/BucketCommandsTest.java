@@ -3,8 +3,8 @@ package dev.logkv.server.type.bucket;
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

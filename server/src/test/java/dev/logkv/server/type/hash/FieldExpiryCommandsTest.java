@@ -2,9 +2,9 @@ package dev.logkv.server.type.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.Transcript;
+import dev.logkv.testkit.RespClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

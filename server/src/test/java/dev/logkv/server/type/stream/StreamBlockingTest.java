@@ -3,8 +3,8 @@ package dev.logkv.server.type.stream;
 import static dev.logkv.server.type.Transcript.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

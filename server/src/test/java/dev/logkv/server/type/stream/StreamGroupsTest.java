@@ -4,8 +4,8 @@ import static dev.logkv.server.type.Transcript.expect;
 import static dev.logkv.server.type.stream.StreamCommandsTest.addAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,8 +2,8 @@ package dev.logkv.server.type.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
+import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package dev.logkv.server.type.zset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.testing.RespClient;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.Transcript;
+import dev.logkv.testkit.RespClient;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -3,8 +3,8 @@ package dev.logkv.tests.cluster.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.time.Duration;
@@ -72,12 +72,12 @@ final class Failover {
                 () ->
                         assertThatCode(() -> client.append().accept(key, "connects"))
                                 .doesNotThrowAnyException());
-        try (Connection leader = cluster.leader(0).connect()) {
-            leader.run("CLIENT PAUSE 60000 WRITE");
+        try (RespClient leader = cluster.leader(0).connect()) {
+            leader.ask("CLIENT", "PAUSE", 60_000, "WRITE");
             var write = CompletableFuture.runAsync(() -> client.append().accept(key, "held"));
             SharedCluster.awaitBlockedClient();
-            leader.run("CLIENT KILL TYPE normal");
-            leader.run("CLIENT UNPAUSE");
+            leader.ask("CLIENT", "KILL", "TYPE", "normal");
+            leader.ask("CLIENT", "UNPAUSE");
             return write.handle((_, failure) -> failure == null).join();
         }
     }

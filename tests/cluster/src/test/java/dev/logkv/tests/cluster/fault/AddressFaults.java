@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
-import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.Directories;
 import dev.logkv.tests.cluster.harness.Host;
 import dev.logkv.tests.cluster.harness.TestNode;
@@ -123,10 +122,8 @@ final class AddressFaults {
 
     private static String callForeign(TestNode node, Object... command) {
         var address = new InetSocketAddress(node.host().address(), UNUSED_PORT);
-        try (var connection =
-                new Connection(
-                        address, node.host().settings().get("password"), Duration.ofSeconds(30))) {
-            return connection.call(command).toString();
+        try (var connection = node.connect(address, Duration.ofSeconds(30))) {
+            return connection.ask(command).toString();
         }
     }
 

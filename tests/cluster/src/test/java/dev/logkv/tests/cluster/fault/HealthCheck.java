@@ -2,10 +2,10 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -72,8 +72,8 @@ final class HealthCheck {
 
     private static boolean anySaysHealthy(Stage stage) {
         for (TestNode node : stage.cluster().runningNodes()) {
-            try (Connection connection = node.connect(REPLY_TIMEOUT)) {
-                Reply reply = connection.call("CLUSTER", "STATUS");
+            try (RespClient connection = node.connect(REPLY_TIMEOUT)) {
+                Reply reply = connection.ask("CLUSTER", "STATUS");
                 if (!reply.isError() && ClusterStatus.parse(reply.text()).isHealthy()) {
                     stage.note(node + " says healthy:\n" + reply.text().indent(4).stripTrailing());
                     return true;

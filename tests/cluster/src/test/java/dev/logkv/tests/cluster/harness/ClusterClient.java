@@ -2,6 +2,8 @@ package dev.logkv.tests.cluster.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +21,7 @@ public final class ClusterClient implements AutoCloseable {
     private static final Set<String> REFUSALS = Set.of("MOVED", "TRYAGAIN", "CLUSTERDOWN");
 
     private final TestCluster cluster;
-    private final Map<Long, Connection> connectionsByProcess = new HashMap<>();
+    private final Map<Long, RespClient> connectionsByProcess = new HashMap<>();
     private int attempts;
 
     /** The node that last answered or was named by a redirection, or null. */
@@ -46,7 +48,7 @@ public final class ClusterClient implements AutoCloseable {
 
     @Override
     public void close() {
-        connectionsByProcess.values().forEach(Connection::close);
+        connectionsByProcess.values().forEach(RespClient::close);
         connectionsByProcess.clear();
     }
 
@@ -61,9 +63,9 @@ public final class ClusterClient implements AutoCloseable {
         for (int hops = 0; hops < 2 && running.contains(node); hops++) {
             TestNode asked = node;
             long pid = asked.pid();
-            Connection connection = connectionsByProcess.computeIfAbsent(pid, _ -> asked.connect());
+            RespClient connection = connectionsByProcess.computeIfAbsent(pid, _ -> asked.connect());
             try {
-                reply = connection.call(arguments);
+                reply = connection.ask(arguments);
             } catch (UncheckedIOException e) {
                 connectionsByProcess.remove(pid).close();
                 return () -> {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -194,19 +196,37 @@ public final class TestNode {
     }
 
     /** Opens a connection, which the caller closes. */
-    public Connection connect() {
+    public RespClient connect() {
         return connect(Duration.ofSeconds(30));
     }
 
     /** Opens a connection with a timeout for each read. */
-    public Connection connect(Duration timeout) {
-        return new Connection(address(), host.settings().getOrDefault("password", ""), timeout);
+    public RespClient connect(Duration timeout) {
+        return connect(address(), timeout);
+    }
+
+    /** Opens a connection to an address, and authenticates with this node's password, if any. */
+    public RespClient connect(InetSocketAddress address, Duration timeout) {
+        var connection = new RespClient(address, timeout);
+        String password = host.settings().getOrDefault("password", "");
+        try {
+            if (!password.isEmpty()) {
+                Reply reply = connection.ask("AUTH", password);
+                if (reply.isError()) {
+                    throw new UncheckedIOException(new IOException(address + ": " + reply.text()));
+                }
+            }
+            return connection;
+        } catch (UncheckedIOException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     /** Runs a command on a new connection to this node. */
     public Reply call(Object... arguments) {
-        try (Connection connection = connect()) {
-            return connection.call(arguments);
+        try (RespClient connection = connect()) {
+            return connection.ask(arguments);
         }
     }
 

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.ClusterClient;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.ArrayDeque;
@@ -43,14 +43,14 @@ final class FullLoad implements AutoCloseable {
 
     static void fill(TestNode node, int keys) {
         var random = new SplittableRandom(-1);
-        try (Connection connection = node.connect()) {
+        try (RespClient connection = node.connect()) {
             for (int first = 0; first < keys; first += FILL_BATCH) {
                 var command = new ArrayList<Object>(List.of("MSET"));
                 for (int key = first; key < Math.min(keys, first + FILL_BATCH); key++) {
                     command.add(key);
                     command.add(value(random));
                 }
-                assertThat(connection.call(command.toArray())).hasToString("+OK");
+                assertThat(connection.ask(command.toArray())).hasToString("+OK");
             }
         }
     }
@@ -63,7 +63,7 @@ final class FullLoad implements AutoCloseable {
             var slots =
                     new SlotRange(
                             (int) shard.number("first_slot"), (int) shard.number("last_slot"));
-            try (Connection connection = cluster.leader((int) shard.number("index")).connect()) {
+            try (RespClient connection = cluster.leader((int) shard.number("index")).connect()) {
                 for (int key = 0; key < keys; key++) {
                     byte[] value = value(random);
                     if (slots.contains(JedisClusterCRC16.getSlot(Integer.toString(key)))) {
@@ -72,7 +72,7 @@ final class FullLoad implements AutoCloseable {
                     }
                     if (expected.size() == FILL_BATCH || key == keys - 1) {
                         while (!expected.isEmpty()) {
-                            assertThat(connection.read().text()).isEqualTo(expected.remove());
+                            assertThat(connection.readReply().text()).isEqualTo(expected.remove());
                         }
                     }
                 }

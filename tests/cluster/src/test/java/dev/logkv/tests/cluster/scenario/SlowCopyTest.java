@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
-import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.NodeMain;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
@@ -92,8 +92,8 @@ class SlowCopyTest {
     }
 
     private static List<String> digest(TestNode node) {
-        try (Connection connection = node.connect(Duration.ofSeconds(SECONDS_MAX))) {
-            return connection.call("CLUSTER", "DIGEST").elements().getFirst().texts();
+        try (RespClient connection = node.connect(Duration.ofSeconds(SECONDS_MAX))) {
+            return connection.ask("CLUSTER", "DIGEST").elements().getFirst().texts();
         }
     }
 

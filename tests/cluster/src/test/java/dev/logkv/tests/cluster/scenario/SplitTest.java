@@ -6,8 +6,8 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.server.spi.SlotRange;
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.workload.Keys;
@@ -39,11 +39,11 @@ class SplitTest {
         String low = Keys.in(LOWER, "k");
         String high = Keys.in(UPPER, "k");
         String queue = Keys.in(UPPER, "q");
-        try (Connection selected = node.connect();
-                Connection blocked = node.connect();
-                Connection watching = node.connect();
-                Connection flushing = node.connect();
-                Connection subscriber = node.connect()) {
+        try (RespClient selected = node.connect();
+                RespClient blocked = node.connect();
+                RespClient watching = node.connect();
+                RespClient flushing = node.connect();
+                RespClient subscriber = node.connect()) {
             selected.run("SELECT 3");
             selected.run("SET other 1");
             assertThat(node.run("CLUSTER SPLIT 2")).contains("keys in the databases [3]");
@@ -53,29 +53,29 @@ class SplitTest {
                 node.call("KV.PUT", key, "k", "v");
             }
             blocked.send("BLPOP", queue, 0).flush();
-            watching.call("WATCH", high);
+            watching.ask("WATCH", high);
             List.of("MULTI", "FLUSHALL").forEach(flushing::run);
             subscriber.run("PSUBSCRIBE __keyevent*");
 
             cluster.split(2);
 
-            assertThat(selected.call("SET", high, 1).text()).contains("only database 0");
+            assertThat(selected.ask("SET", high, 1).text()).contains("only database 0");
             assertThat(flushing.run("EXEC")).startsWith("-");
             assertThat(node.call("MGET", low, high).errorCode()).isEqualTo("CROSSSLOT");
             assertThat(node.call("KV.BUCKETS").texts()).containsExactlyInAnyOrder(low, high);
             assertThat(node.call("KV.GET", high, "k")).hasToString("v");
             node.call("APPEND", high, "w");
             watching.run("MULTI");
-            assertThat(watching.run("EXEC")).isEqualTo("nil");
+            assertThat(watching.run("EXEC")).isEqualTo("*nil");
             node.setClockOffset(Duration.ofHours(1));
             assertThat(
-                            Stream.generate(subscriber::read)
+                            Stream.generate(subscriber::readReply)
                                     .limit(2)
                                     .map(event -> event.texts().getLast()))
                     .containsExactlyInAnyOrder(low, high);
             node.call("RPUSH", queue, "job");
-            assertThat(blocked.read().texts()).containsExactly(queue, "job");
-            assertThat(subscriber.read().texts()).endsWith("__keyevent@0__:del", queue);
+            assertThat(blocked.readReply().texts()).containsExactly(queue, "job");
+            assertThat(subscriber.readReply().texts()).endsWith("__keyevent@0__:del", queue);
             assertThat(node.run("DBSIZE")).isEqualTo(":0");
         }
     }
@@ -86,10 +86,10 @@ class SplitTest {
         TestNode node = cluster.start(1, 1).getFirst();
         TestNode restored = cluster.newNode();
         fill(node);
-        try (Connection other = node.connect()) {
+        try (RespClient other = node.connect()) {
             List.of("SELECT 1", "SET k v").forEach(other::run);
             checkpoint(node, restored, 0);
-            other.run("FLUSHDB");
+            other.ask("FLUSHDB");
         }
         Map<String, Long> entries = entries(node, 1);
         var splitting = CompletableFuture.runAsync(() -> cluster.split(3));
@@ -118,12 +118,11 @@ class SplitTest {
     /** Each half gets appends between the other's, and is left as it was. */
     private void assertPipelineKeepsItsOrder(TestNode node, int round) {
         List<String> keys = List.of(Keys.in(LOWER, round + "p"), Keys.in(UPPER, round + "p"));
-        try (Connection connection = node.connect()) {
+        try (RespClient connection = node.connect()) {
             List.of("a", "b", "c")
                     .forEach(letter -> keys.forEach(key -> connection.send("APPEND", key, letter)));
             keys.forEach(key -> connection.send("GETDEL", key));
-            List<String> replies =
-                    Stream.generate(connection::read).limit(8).map(Reply::toString).toList();
+            List<String> replies = connection.read(8);
             if (replies.stream()
                     .anyMatch(reply -> reply.startsWith("-CLUSTERDOWN"))) { // on a busy machine
                 keys.forEach(key -> cluster.client().call("DEL", key));
@@ -161,13 +160,15 @@ class SplitTest {
                         "RPUSH $l" + pairs,
                         "HSETEX $h EX 100000 FIELDS 1 f v",
                         "KV.PUT $b k v");
-        try (Connection connection = node.connect()) {
+        try (RespClient connection = node.connect()) {
             for (int i = 0; i < KEYS / 4; i++) {
                 for (String command : commands) {
                     connection.send((Object[]) command.replace("$", "old" + i).split(" "));
                 }
             }
-            assertThat(Stream.generate(connection::read).limit((long) KEYS / 4 * commands.size()))
+            assertThat(
+                            Stream.generate(connection::readReply)
+                                    .limit((long) KEYS / 4 * commands.size()))
                     .noneMatch(Reply::isError);
         }
     }

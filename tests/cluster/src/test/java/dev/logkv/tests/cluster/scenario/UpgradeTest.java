@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.Connection;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.HistoryChecker;
@@ -247,7 +247,7 @@ class UpgradeTest {
     }
 
     private String inDatabase1(String command) {
-        try (Connection connection = cluster.leader(0).connect()) {
+        try (RespClient connection = cluster.leader(0).connect()) {
             assertThat(connection.run("SELECT 1")).isEqualTo("+OK");
             return connection.run(command);
         }

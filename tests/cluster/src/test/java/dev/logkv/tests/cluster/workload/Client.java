@@ -1,7 +1,7 @@
 package dev.logkv.tests.cluster.workload;
 
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.Operation;
@@ -28,7 +28,7 @@ final class Client implements AutoCloseable {
     private final Supplier<String> values;
     private final Duration timeout;
     private final Map<Integer, TestNode> leaders = new HashMap<>();
-    private final Map<TestNode, Connection> connections = new HashMap<>();
+    private final Map<TestNode, RespClient> connections = new HashMap<>();
 
     /** The target of the current step. */
     private ShardKeys keys;
@@ -65,14 +65,14 @@ final class Client implements AutoCloseable {
             connections.computeIfAbsent(node, _ -> node.connect(timeout));
             perform(random.nextInt(20));
         } catch (UncheckedIOException e) {
-            Optional.ofNullable(connections.remove(node)).ifPresent(Connection::close);
+            Optional.ofNullable(connections.remove(node)).ifPresent(RespClient::close);
             leaders.values().removeIf(leader -> leader == node);
         }
     }
 
     @Override
     public void close() {
-        connections.values().forEach(Connection::close);
+        connections.values().forEach(RespClient::close);
     }
 
     private void perform(int choice) {
@@ -150,7 +150,7 @@ final class Client implements AutoCloseable {
 
     /** Appends a value to two lists, provided that the first still has the length that was read. */
     private void transact() {
-        Connection connection = connections.get(node);
+        RespClient connection = connections.get(node);
         String key = keys.list.use();
         connection.send("UNWATCH").send("WATCH", key);
         boolean isFirstRefused = read().isError();
@@ -187,7 +187,7 @@ final class Client implements AutoCloseable {
 
     /** Reads a reply, and learns from it where to send the shard's next request. */
     private Reply read() {
-        Reply reply = connections.get(node).read();
+        Reply reply = connections.get(node).readReply();
         if (reply.isError()) {
             TestNode named =
                     reply.errorCode().equals("MOVED") ? cluster.nodeAt(reply.movedTo()) : null;

@@ -2,10 +2,10 @@ package dev.logkv.tests.cluster.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.ClusterStatus;
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.Request;
@@ -48,7 +48,7 @@ final class FollowerClient {
     /** Gets this many replies from each follower of a shard. The history's checker judges them. */
     void readOwnWrites(ShardKeys keys, int count) {
         for (TestNode follower : Await.value(() -> replicas(keys)).followers()) {
-            try (Connection connection = connect(follower, PATIENT)) {
+            try (RespClient connection = connect(follower, PATIENT)) {
                 for (int i = 0; i < count; i++) {
                     Await.until(() -> seesOwnWrite(keys, follower, connection));
                 }
@@ -69,7 +69,7 @@ final class FollowerClient {
     }
 
     private void assertServes(ShardKeys keys, TestNode follower, boolean mustBeCurrent) {
-        try (Connection connection = connect(follower, mustBeCurrent ? PATIENT : IMPATIENT)) {
+        try (RespClient connection = connect(follower, mustBeCurrent ? PATIENT : IMPATIENT)) {
             for (int i = 0; i < CONSECUTIVE_READS; i++) {
                 assertThat(seesOwnWrite(keys, follower, connection) || !mustBeCurrent)
                         .as("the follower %s returns the last write to {%s}", follower, keys.tag())
@@ -79,12 +79,12 @@ final class FollowerClient {
     }
 
     /** Fails if the write or the read gets an error. */
-    private boolean seesOwnWrite(ShardKeys keys, TestNode follower, Connection connection) {
+    private boolean seesOwnWrite(ShardKeys keys, TestNode follower, RespClient connection) {
         Request write = Request.write(Action.APPEND, keys.list.use(), values.get());
         append(write, follower);
         Request read = Request.read(Action.READ_LIST, write.key());
         long start = recorder.now();
-        Reply reply = connection.call(Commands.of(read));
+        Reply reply = connection.ask(Commands.of(read));
         recorder.recordReadOnly(read, follower, start, reply);
         assertThat(reply.isError()).as("the follower %s replies %s", follower, reply).isFalse();
         return reply.texts().contains(write.value());
@@ -118,10 +118,10 @@ final class FollowerClient {
         return new Replicas(leader, nodes);
     }
 
-    private static Connection connect(TestNode node, Duration timeout) {
-        Connection connection = node.connect(timeout);
+    private static RespClient connect(TestNode node, Duration timeout) {
+        RespClient connection = node.connect(timeout);
         try {
-            assertThat(connection.run("READONLY")).isEqualTo("+OK");
+            assertThat(connection.ask("READONLY")).hasToString("+OK");
             return connection;
         } catch (UncheckedIOException | AssertionError e) {
             connection.close();

@@ -2,9 +2,9 @@ package dev.logkv.tests.cluster.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Reply;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.Connection;
-import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.Request;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ final class Prober implements AutoCloseable {
     private final Recorder recorder;
     private final boolean isReadOnly;
     private final Queue<Sent> unanswered = new ConcurrentLinkedQueue<>();
-    private CompletableFuture<Connection> connection;
+    private CompletableFuture<RespClient> connection;
     private Thread receiver;
 
     private record Sent(Request request, long startNanos) {}
@@ -57,14 +57,14 @@ final class Prober implements AutoCloseable {
     @Override
     public void close() {
         if (receiver != null) {
-            connection.thenAccept(Connection::close);
+            connection.thenAccept(RespClient::close);
             Await.until(() -> assertThat(receiver.isAlive()).as("a prober is alive").isFalse());
         }
     }
 
     private void receive() {
-        try (Connection opened = node.connect(TIMEOUT)) {
-            if (isReadOnly && opened.call("READONLY").isError()) {
+        try (RespClient opened = node.connect(TIMEOUT)) {
+            if (isReadOnly && opened.ask("READONLY").isError()) {
                 return;
             }
             connection.complete(opened);

@@ -1,6 +1,6 @@
 package dev.logkv.tests.cluster.workload;
 
-import dev.logkv.tests.cluster.harness.Reply;
+import dev.logkv.testkit.Reply;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.Guarantee;
 import dev.logkv.tests.cluster.history.Operation;
@@ -77,7 +77,7 @@ final class Recorder {
                         losses == 0 ? node.toString() : node + " after data loss " + losses,
                         guarantee,
                         outcome,
-                        reply == null ? "(no reply)" : reply.toString(),
+                        reply == null ? "(no reply)" : reply.isNil() ? "nil" : reply.toString(),
                         startNanos,
                         now());
         operations.add(operation);

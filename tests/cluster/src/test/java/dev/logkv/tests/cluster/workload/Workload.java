@@ -3,8 +3,8 @@ package dev.logkv.tests.cluster.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.testkit.Reply;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.Reply;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.history.Operation;

@@ -1,8 +1,7 @@
-package dev.logkv.server.testing;
+package dev.logkv.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.logkv.server.resp.Text;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -12,33 +11,41 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A blocking client for tests, which renders replies as compact text that keeps their types: {@code
- * +OK}, {@code -ERR ...}, {@code :1}, a bulk string as it is, {@code nil} and {@code *nil}, {@code
- * [a, b]}, and for RESP3 {@code _}, {@code ,1.5}, {@code %[k, v]}, {@code ~[a]} and {@code
- * >[message, ...]}. Strings have one character per byte.
+ * The tests' blocking client, which shares no code with the server or its clients. It returns a
+ * {@link Reply} or its text, and neither follows redirections nor retries. A broken connection or a
+ * timeout is an {@link UncheckedIOException}. Not thread-safe.
  */
 public final class RespClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
 
     public RespClient(InetSocketAddress address) {
-        this(connect(address));
+        this(address, TIMEOUT);
+    }
+
+    /** Connects with a timeout, which also applies to each read. */
+    public RespClient(InetSocketAddress address, Duration timeout) {
+        this(connect(address, timeout), timeout);
     }
 
     public RespClient(Socket socket) {
+        this(socket, TIMEOUT);
+    }
+
+    private RespClient(Socket socket, Duration timeout) {
         this.socket = socket;
         try {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) timeout.toMillis());
             socket.setTcpNoDelay(true);
             in = new BufferedInputStream(socket.getInputStream());
             out = new BufferedOutputStream(socket.getOutputStream());
@@ -58,23 +65,31 @@ public final class RespClient implements AutoCloseable {
         return read();
     }
 
+    /** Runs a command and returns its reply; see {@link #readReply}. */
+    public Reply ask(Object... arguments) {
+        return send(arguments).readReply();
+    }
+
     /** Runs a command until its reply meets a condition, for state that another thread changes. */
     public String runUntil(String command, Predicate<String> condition) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String reply = run(command);
         for (; !condition.test(reply); reply = run(command)) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("%s still replies %s", command, reply)
-                    .isNegative();
+            if (System.nanoTime() - deadline >= 0) {
+                throw new AssertionError(command + " still replies " + reply);
+            }
         }
         return reply;
     }
 
-    /** Buffers a command, which {@link #flush} or {@link #read} sends. */
+    /** Buffers a command, which {@link #flush} or the next read sends. */
     public RespClient send(Object... arguments) {
         var request = new StringBuilder("*").append(arguments.length).append("\r\n");
         for (Object argument : arguments) {
-            String text = argument instanceof byte[] bytes ? Text.of(bytes) : argument.toString();
+            String text =
+                    argument instanceof byte[] bytes
+                            ? new String(bytes, ISO_8859_1)
+                            : argument.toString();
             request.append('$').append(text.length()).append("\r\n").append(text).append("\r\n");
         }
         return sendRaw(request.toString());
@@ -83,7 +98,7 @@ public final class RespClient implements AutoCloseable {
     /** Buffers bytes as they are. */
     public RespClient sendRaw(String bytes) {
         try {
-            out.write(Text.bytes(bytes));
+            out.write(bytes.getBytes(ISO_8859_1));
             return this;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -112,7 +127,23 @@ public final class RespClient implements AutoCloseable {
     public Object readTree() {
         flush();
         try {
-            return parse();
+            int first = in.read();
+            return first < 0 ? "closed" : parse((char) first).tree();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the next reply or message, and throws at the end of the stream. */
+    public Reply readReply() {
+        flush();
+        return receive();
+    }
+
+    /** Like {@link #readReply}, but does not flush, so that another thread may send meanwhile. */
+    public Reply receive() {
+        try {
+            return parse(next());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -121,14 +152,17 @@ public final class RespClient implements AutoCloseable {
     /** Runs a command that returns an aggregate, and returns its elements as text. */
     public List<String> list(Object... arguments) {
         Object reply = send(arguments).readTree();
-        assertThat(reply).isInstanceOf(Aggregate.class);
-        return ((Aggregate) reply).elements().stream().map(Object::toString).toList();
+        if (reply instanceof Aggregate aggregate) {
+            return aggregate.elements().stream().map(Object::toString).toList();
+        }
+        throw new AssertionError("expected an aggregate, but got " + reply);
     }
 
     public Socket socket() {
         return socket;
     }
 
+    /** Closes the connection. Any thread may call this, to end a read. */
     @Override
     public void close() {
         try {
@@ -146,53 +180,55 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    private Object parse() throws IOException {
-        int first = in.read();
-        if (first < 0) {
-            return "closed";
-        }
-        char type = (char) first;
+    private Reply parse(char type) throws IOException {
         String line = line();
         if (type == '$' || type == '=') {
             int length = Integer.parseInt(line);
-            return length < 0 ? "nil" : bulk(length);
+            return length < 0 ? new Reply('_', "nil") : new Reply('$', bulk(length));
         }
-        if ("*%~>".indexOf(type) < 0) {
-            return type + line;
+        if (Reply.AGGREGATE_TYPES.indexOf(type) < 0) {
+            return new Reply(type, type == '_' ? type + line : line);
         }
         int count = Integer.parseInt(line) * (type == '%' ? 2 : 1);
-        var elements = new ArrayList<Object>();
+        var elements = new ArrayList<Reply>();
         while (elements.size() < count) {
-            elements.add(parse());
+            elements.add(parse(next()));
         }
-        return count < 0 ? "*nil" : new Aggregate(type, elements);
+        return count < 0 ? new Reply('_', "*nil") : new Reply(type, "", elements);
     }
 
     private String bulk(int length) throws IOException {
         byte[] bytes = new byte[length];
         in.readNBytes(bytes, 0, length); // line() reports an early end of the stream
-        return Text.of(bytes).concat(line());
+        return new String(bytes, ISO_8859_1).concat(line());
     }
 
     private String line() throws IOException {
         var line = new StringBuilder();
-        for (int next = in.read(); next != '\r'; next = in.read()) {
-            if (next < 0) {
-                throw new EOFException("the stream ends inside a reply");
-            }
-            line.append((char) next);
+        for (char next = next(); next != '\r'; next = next()) {
+            line.append(next);
         }
-        if (in.read() != '\n') {
+        if (next() != '\n') {
             throw new AssertionError("no line feed after " + line);
         }
         return line.toString();
     }
 
-    private static Socket connect(InetSocketAddress address) {
+    private char next() throws IOException {
+        int next = in.read();
+        if (next < 0) {
+            throw new EOFException("the stream ends before the reply is complete");
+        }
+        return (char) next;
+    }
+
+    private static Socket connect(InetSocketAddress address, Duration timeout) {
+        var socket = new Socket();
         try {
-            return new Socket(address.getAddress(), address.getPort());
+            socket.connect(address, (int) timeout.toMillis()); // closes the socket if it fails
+            return socket;
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException(address + ": " + e.getMessage(), e);
         }
     }
 }
