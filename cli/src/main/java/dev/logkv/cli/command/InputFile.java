@@ -30,8 +30,9 @@ public record InputFile(Path path) {
         if (isStandardInput()) {
             return ProgressBar.UNKNOWN;
         }
+        long size;
         try {
-            var _ = Files.size(path);
+            size = Files.size(path);
         } catch (AccessDeniedException _) {
             throw CommandFailure.badInput("cannot read " + path + ": permission denied");
         } catch (FileSystemException _) {
@@ -40,7 +41,7 @@ public record InputFile(Path path) {
         if (Files.isDirectory(path)) {
             throw CommandFailure.badInput(path + " is a directory");
         }
-        return Files.size(path);
+        return size;
     }
 
     /** Opens the input. */

@@ -127,11 +127,15 @@ final class ConfigFile {
                             + ": remove the lines with these directives of Redis, which are not settings of LogKV (it always persists writes): "
                             + String.join(", ", redisOnly));
         }
-        if (problems.isEmpty()) {
-            return settings;
+        failIfAny(problems, streams);
+        return settings;
+    }
+
+    /** Reports all problems at once; the last one is the failure. */
+    static void failIfAny(List<String> problems, Streams streams) {
+        if (!problems.isEmpty()) {
+            problems.subList(0, problems.size() - 1).forEach(streams::say);
+            throw CommandFailure.usage(problems.getLast());
         }
-        String last = problems.removeLast();
-        problems.forEach(streams::say);
-        throw CommandFailure.usage(last);
     }
 }

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -85,9 +84,7 @@ final class RedisConf {
         }
         var directive =
                 new Directive(
-                        Schema.name(words.getFirst().toLowerCase(Locale.ROOT)),
-                        words.subList(1, words.size()),
-                        origin);
+                        Schema.name(words.getFirst()), words.subList(1, words.size()), origin);
         if (directive.name().equals("include")) {
             addFile(directive.value());
         } else {

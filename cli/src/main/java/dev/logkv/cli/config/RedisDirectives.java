@@ -1,6 +1,5 @@
 package dev.logkv.cli.config;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -87,9 +86,10 @@ final class RedisDirectives {
                         "logfile|replicaof|slaveof|acl-pubsub-default|tls-(port|auth-clients)");
     }
 
-    /** Returns what to do instead if a directive asks for something that LogKV would not do. */
-    static @Nullable String refusal(String name, String text) {
-        String value = text.toLowerCase(Locale.ROOT);
+    /**
+     * Returns what to do instead if a directive, in lower case, asks for what LogKV would not do.
+     */
+    static @Nullable String refusal(String name, String value) {
         String advice = advice(name).orElse(null);
         return switch (name) {
             case "user", "rename-command" -> advice;

@@ -47,11 +47,7 @@ public final class RedisSettings {
                 problems.add(directive.origin() + ": " + e.getMessage());
             }
         }
-        if (!problems.isEmpty()) {
-            String last = problems.removeLast();
-            problems.forEach(streams::say);
-            throw CommandFailure.usage(last);
-        }
+        ConfigFile.failIfAny(problems, streams);
     }
 
     /** Returns the value of a directive. */

@@ -48,7 +48,7 @@ public final class SavedData {
     /**
      * Loads all files, or throws. Returns a summary.
      *
-     * @param clock the server's clock, in epoch milliseconds. That must otherwise stand still: a
+     * @param clock the server's clock, in epoch milliseconds. Only this class may advance it: a
      *     deadline that has passed by now may be extended by a later command
      */
     public static String load(
@@ -85,8 +85,8 @@ public final class SavedData {
             boolean isLog = !file.toString().endsWith(".rdb");
             long start = 0;
             if (isFirst && (!isLog || SNAPSHOT.matcher(Text.of(magic)).matches())) {
-                start = measureSnapshot(content, file);
-                MemorySegment saved = isLog ? content.asSlice(0, start) : content;
+                start = measureSnapshot(content, file, isLog);
+                MemorySegment saved = content.asSlice(0, start);
                 var snapshot =
                         new Snapshot(saved, file.toString(), target.databases, target.progress);
                 snapshot.copyBaseTo(target, new Libraries(target, false));
@@ -103,7 +103,7 @@ public final class SavedData {
     }
 
     /** Returns the length of a snapshot, and sets the clock to a time just before it was taken. */
-    private long measureSnapshot(MemorySegment content, Path file) {
+    private long measureSnapshot(MemorySegment content, Path file, boolean isLog) {
         try {
             var snapshot = new RdbFile(content, ElementLimit::check);
             for (RdbFile.Part part = snapshot.next(); part != null; part = snapshot.next()) {
@@ -111,9 +111,12 @@ public final class SavedData {
                         && name.equals("ctime")
                         && seconds.matches("\\d{1,12}")) {
                     clock.set((Long.parseLong(seconds) - 1) * 1000);
+                } else if (part instanceof RdbFile.Key && !isLog) {
+                    break; // the properties precede the keys
                 }
             }
-            return Math.min(snapshot.position() + Long.BYTES, content.byteSize()); // its checksum
+            long end = snapshot.position() + Long.BYTES; // with its checksum
+            return isLog ? Math.min(end, content.byteSize()) : content.byteSize();
         } catch (RdbException e) {
             throw CommandFailure.badInput("cannot read " + file + ": " + e.getMessage());
         }
