@@ -4,6 +4,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.Directories;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.engine.tool.EngineTools;
@@ -11,8 +12,6 @@ import dev.logkv.server.spi.ReplicaReader;
 import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,7 +162,7 @@ public final class ClusterRestore {
                 throw outage;
             } finally {
                 if (!isResumable) {
-                    delete(staging);
+                    Directories.deleteTree(staging);
                 }
             }
         } catch (IOException e) {
@@ -175,7 +174,7 @@ public final class ClusterRestore {
      * Each restore below then keeps what the one with its number has downloaded in an earlier run.
      */
     private void reopenStaging() throws IOException {
-        delete(staging.resolve("shards"));
+        Directories.deleteTree(staging.resolve("shards"));
         if (Files.exists(staging)) {
             try (Stream<Path> stores = Files.list(staging)) {
                 for (Path store : stores.toList()) {
@@ -221,7 +220,7 @@ public final class ClusterRestore {
             Part part = restore(source, time);
             if (!part.state.cluster().equals(cluster)) {
                 foreign.add(shard);
-                delete(part.restored.store());
+                Directories.deleteTree(part.restored.store());
             } else if (part.state.number() == shard) { // its log starts with that of its parent
                 parts.put(shard, part);
             }
@@ -253,7 +252,7 @@ public final class ClusterRestore {
                                     .formatted(shard, backup.time()));
                     return;
                 }
-                delete(part.restored.store());
+                Directories.deleteTree(part.restored.store());
             }
         }
         news.accept(
@@ -332,7 +331,7 @@ public final class ClusterRestore {
                         && earlier.state.cluster().equals(parent.state.cluster())) {
                     return earlier;
                 }
-                delete(earlier.restored.store());
+                Directories.deleteTree(earlier.restored.store());
             } catch (IllegalArgumentException notCovered) {
                 // A change of leader can leave a short gap.
             }
@@ -361,30 +360,12 @@ public final class ClusterRestore {
             Backup.Restored restored = part.getValue().restored;
             Path shard = Files.createDirectories(NodeLayout.shard(staging, part.getKey()));
             Files.move(restored.store(), NodeLayout.store(staging, part.getKey()));
-            sync(shard);
+            Directories.sync(shard);
             lines.add(BackupText.summary(restored, NodeLayout.store(target, part.getKey())));
         }
-        sync(staging.resolve("shards"));
+        Directories.sync(staging.resolve("shards"));
         Files.move(staging.resolve("shards"), target.resolve("shards"));
-        sync(target);
+        Directories.sync(target);
         return lines;
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
-        } catch (AccessDeniedException e) {
-            // Windows cannot open a directory.
-        }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            try (Stream<Path> paths = Files.walk(tree)) {
-                for (Path path : paths.toList().reversed()) {
-                    Files.delete(path);
-                }
-            }
-        }
     }
 }

@@ -9,9 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /**
  * A temporary file or directory tree that is deleted on close, or by a shutdown hook if the process
@@ -67,7 +65,7 @@ public final class TemporaryPath implements AutoCloseable {
                 if (Files.isDirectory(other, NOFOLLOW_LINKS)
                         && Files.getOwner(other, NOFOLLOW_LINKS).equals(owner)
                         && Files.getLastModifiedTime(other).toInstant().isBefore(before)) {
-                    deleteTree(other);
+                    Directories.deleteTree(other);
                 }
             }
         } catch (IOException | UncheckedIOException | DirectoryIteratorException _) {
@@ -91,18 +89,8 @@ public final class TemporaryPath implements AutoCloseable {
 
     private synchronized void delete() {
         release.run();
-        deleteTree(path);
-    }
-
-    /** Deletes a file or a directory with its content, if it exists. */
-    public static void deleteTree(Path path) {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
+        try {
+            Directories.deleteTree(path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

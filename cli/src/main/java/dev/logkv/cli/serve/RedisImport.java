@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.Directories;
 import dev.logkv.cli.command.DiskStores;
-import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.cli.console.Streams;
@@ -114,7 +114,7 @@ final class RedisImport {
                         "another server is loading Redis's files into " + store);
             }
             try {
-                TemporaryPath.deleteTree(scratch);
+                Directories.deleteTree(scratch);
                 List<String> identities = identities(RedisFiles.all(redis));
                 String summary = loadInto(scratch, files, options, streams);
                 if (!identities.equals(identities(RedisFiles.all(redis)))) {
@@ -124,13 +124,11 @@ final class RedisImport {
                 lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));
                 lock.force(true);
                 Files.move(scratch, store, StandardCopyOption.ATOMIC_MOVE);
-                try (FileChannel parent = FileChannel.open(store.resolveSibling(""))) {
-                    parent.force(true);
-                }
+                Directories.sync(store.resolveSibling(""));
                 ServerLog.info("loaded " + summary);
                 warnOfStale(files);
             } finally {
-                TemporaryPath.deleteTree(scratch);
+                Directories.deleteTree(scratch);
             }
         }
     }
