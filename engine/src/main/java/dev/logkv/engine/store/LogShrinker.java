@@ -55,15 +55,19 @@ final class LogShrinker {
     void atClose() throws Exception {
         boolean isInMemory = parts.environment().fileSystem() instanceof MemoryFileSystem;
         if (!isInMemory && !parts.health().isReadOnly()) {
-            attempt(parts.flush()::shrinkAtClose);
-            attempt(() -> parts.compaction().catchUpAtClose(parts.flush()::flushAtClose));
+            attempt(parts.tasks().flush()::shrinkAtClose);
+            attempt(
+                    () ->
+                            parts.tasks()
+                                    .compaction()
+                                    .catchUpAtClose(parts.tasks().flush()::flushAtClose));
             attempt(this::trimFlushed);
         }
     }
 
     private void trimFlushed() throws IOException {
-        parts.reclaimer().releaseNow();
-        new SegmentTrimmer(parts.directory(), parts.finished()).trim();
+        parts.tasks().reclaimer().releaseNow();
+        new SegmentTrimmer(parts.directory(), parts.segments().finished()).trim();
     }
 
     private void attempt(Cleanup.Step step) throws Exception {

@@ -33,7 +33,7 @@ record ReadPoint(
     private static ReadPoint of(
             StoreParts parts, ReadPath base, Function<Snapshots, Snapshots.Held> taking) {
         parts.health().checkReadable();
-        Snapshots snapshots = parts.snapshots();
+        Snapshots snapshots = parts.isolation().snapshots();
         if (!parts.health().isForReading()) {
             return of(parts, base, taking, null);
         }
@@ -50,7 +50,11 @@ record ReadPoint(
         SkipHints hints = parts.state().view().hints().fork(); // must precede the sequence number
         ReadPath path = (pinned == null ? base : pinned.path()).with(hints);
         return new ReadPoint(
-                parts.snapshots(), taking.apply(parts.snapshots()), path, hints, pinned);
+                parts.isolation().snapshots(),
+                taking.apply(parts.isolation().snapshots()),
+                path,
+                hints,
+                pinned);
     }
 
     long sequence() {

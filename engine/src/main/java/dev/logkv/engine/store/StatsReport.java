@@ -46,7 +46,9 @@ final class StatsReport {
         try {
             return parts.environment()
                     .scheduler()
-                    .call("stats", () -> parts.garbage().measureLive(nowMillis, untilClosed));
+                    .call(
+                            "stats",
+                            () -> parts.pressure().garbage().measureLive(nowMillis, untilClosed));
         } catch (Exception e) {
             throw Faults.rethrow(e);
         }
@@ -65,8 +67,8 @@ final class StatsReport {
                     segments,
                     logBytes,
                     segments.stream().mapToLong(SegmentStats::capacityBytes).sum()
-                            + parts.supply().preparedBytes()
-                            + parts.finished().heldBytes()
+                            + parts.segments().supply().preparedBytes()
+                            + parts.segments().finished().heldBytes()
                             + tree.bytes()
                             + tree.valueBytes()
                             + tree.releasableBytes(),
@@ -79,7 +81,7 @@ final class StatsReport {
                     Math.min(parts.writePath().unsyncedBytes(), logBytes),
                     parts.writePath().syncs(),
                     parts.writePath().syncedWrites(),
-                    parts.active().rollStallNanosMax() / 1_000,
+                    parts.segments().active().rollStallNanosMax() / 1_000,
                     parts.leaks().count(StoreSnapshot.KIND)
                             + parts.leaks().count(StoreTransaction.KIND),
                     Math.max(
@@ -88,7 +90,7 @@ final class StatsReport {
                     parts.leaks().count(StoreCursor.KIND),
                     parts.leaks().oldestAgeMillis(StoreCursor.KIND),
                     tree,
-                    parts.supervisor().stats(),
+                    parts.tasks().supervisor().stats(),
                     parts.health().readOnlyReason(),
                     parts.tables().corruptFiles().stats(view),
                     parts.measures().refusedWrites(),
@@ -123,16 +125,16 @@ final class StatsReport {
                 levels.add(level(level, level == Quarantine.bottomLevel(version), runs));
             }
         }
-        Throttle throttle = parts.throttle();
+        Throttle throttle = parts.pressure().throttle();
         List<Stalls> stops = STOPS.stream().map(cause -> parts.measures().stalls(cause)).toList();
         return new TreeStats(
                 levels,
                 valueSegments(version),
-                parts.reclaimer().waitingBytes(),
-                parts.flush().flushes(),
-                parts.flush().writtenBytes(),
-                parts.compaction().steps(),
-                parts.compaction().writtenBytes(),
+                parts.tasks().reclaimer().waitingBytes(),
+                parts.tasks().flush().flushes(),
+                parts.tasks().flush().writtenBytes(),
+                parts.tasks().compaction().steps(),
+                parts.tasks().compaction().writtenBytes(),
                 parts.writePath().appendedBytes(),
                 throttle.debt(),
                 throttle.pausedNanos() / 1_000,
@@ -186,20 +188,23 @@ final class StatsReport {
      * yet.
      */
     private static long reclaimableBytes(StoreParts parts) {
-        if (parts.health().isForReading() || !parts.garbage().hasMeasured()) {
-            long nowMillis = parts.snapshots().expiryMillis(parts.expiryClock());
+        if (parts.health().isForReading() || !parts.pressure().garbage().hasMeasured()) {
+            long nowMillis = parts.isolation().snapshots().expiryMillis(parts.expiryClock());
             WorkControl untilClosed = new WorkControl(parts.health()::isClosed);
             try {
                 parts.environment()
                         .scheduler()
                         .call(
                                 "stats",
-                                () -> parts.garbage().measure(nowMillis, false, untilClosed));
+                                () ->
+                                        parts.pressure()
+                                                .garbage()
+                                                .measure(nowMillis, false, untilClosed));
             } catch (Exception e) {
                 throw Faults.rethrow(e);
             }
         }
-        return parts.garbage().reclaimableBytes();
+        return parts.pressure().garbage().reclaimableBytes();
     }
 
     private static long freeBytes(StoreParts parts) {

@@ -107,7 +107,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public boolean dropBucket(String name) {
         checkOpen();
-        parts.transacting().check();
+        parts.isolation().scope().check();
         StoreBucket bucket = catalog.find(name);
         if (bucket != null && TypedBuckets.isInternal(name)) {
             bucket.checkWritable();
@@ -123,7 +123,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public void write(Consumer<? super Batch> operations, Durability durability) {
         checkOpen();
-        parts.transacting().check();
+        parts.isolation().scope().check();
         BatchBuilder batch = BatchBuilder.of(parts);
         Mutation mutation;
         try {
@@ -154,7 +154,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Transaction begin() {
         checkOpen();
-        parts.transacting().checkRead(parts.events());
+        parts.isolation().scope().checkRead(parts.events());
         return new StoreTransaction(parts, true, null);
     }
 
@@ -179,7 +179,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Snapshot snapshot() {
         checkOpen();
-        parts.transacting().checkRead(parts.events());
+        parts.isolation().scope().checkRead(parts.events());
         return new StoreSnapshot(parts);
     }
 
@@ -282,7 +282,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public void flush() {
         checkOpen();
-        parts.flush().flush();
+        parts.tasks().flush().flush();
     }
 
     @Override
@@ -294,8 +294,8 @@ final class Store extends StoreBucket implements LogKV {
     public void compactAll(ProgressListener listener) {
         checkOpen();
         Objects.requireNonNull(listener, "listener");
-        parts.flush().flushBefore(parts.active().sealAndShrink());
-        parts.compaction().compact(null, listener);
+        parts.tasks().flush().flushBefore(parts.segments().active().sealAndShrink());
+        parts.tasks().compaction().compact(null, listener);
         closer.shrinker().afterCompaction();
     }
 
@@ -305,8 +305,8 @@ final class Store extends StoreBucket implements LogKV {
         Objects.requireNonNull(listener, "listener");
         int id = StoreBucket.of(bucket, parts.writePath()).idAt(parts.state().visibleSequence());
         KeyRange keys = KeyRange.of(id, range);
-        parts.flush().flush();
-        parts.compaction().compact(new KeySpan(keys.first(), keys.end()), listener);
+        parts.tasks().flush().flush();
+        parts.tasks().compaction().compact(new KeySpan(keys.first(), keys.end()), listener);
     }
 
     @Override
@@ -318,14 +318,14 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Duration writeDelay() {
         checkOpen();
-        return Duration.ofMillis(parts.throttle().delayMillis());
+        return Duration.ofMillis(parts.pressure().throttle().delayMillis());
     }
 
     @Override
     public long headroomBytes() {
         checkOpen();
         try {
-            return parts.headroom().query();
+            return parts.pressure().headroom().query();
         } catch (IOException e) {
             checkOpen();
             throw new LogKVException.Io("cannot determine the free disk space: " + e, e);

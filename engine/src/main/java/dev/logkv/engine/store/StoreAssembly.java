@@ -300,12 +300,11 @@ final class StoreAssembly {
                         environment,
                         options,
                         events,
+                        measures,
                         directory,
-                        factory,
                         tables,
                         health,
                         state,
-                        snapshots,
                         leaks,
                         reads,
                         new ReadPath(
@@ -319,21 +318,8 @@ final class StoreAssembly {
                                 tables.residency(),
                                 manifest.hashSeed(),
                                 options.verifyReads()),
-                        new ConflictChecker(state, health, manifest.hashSeed()),
-                        starvationGuard,
-                        new TransactionScope(),
                         writePath,
-                        active,
                         groupCommit,
-                        supply,
-                        throttle,
-                        spaceWait,
-                        headroom,
-                        garbage,
-                        flush,
-                        compaction,
-                        finished,
-                        reclaimer,
                         new Checkpointer(
                                 environment.fileSystem(),
                                 directory,
@@ -346,19 +332,29 @@ final class StoreAssembly {
                                 writePath,
                                 groupCommit),
                         loads(context, flush, active, measures),
-                        supervisor(supply, rebuilder, groupCommit),
-                        measures);
+                        new StoreParts.Segments(factory, supply, active, finished),
+                        new StoreParts.Isolation(
+                                snapshots,
+                                new ConflictChecker(state, health, manifest.hashSeed()),
+                                starvationGuard,
+                                new TransactionScope()),
+                        new StoreParts.Pressure(throttle, spaceWait, headroom, garbage),
+                        new StoreParts.Tasks(
+                                supervisor(supply, rebuilder, groupCommit),
+                                flush,
+                                compaction,
+                                reclaimer));
         try {
             if (forReading) {
                 health.openForReading();
-                parts.supervisor().supervise("reclaim", reclaimer, toReclaim);
+                parts.tasks().supervisor().supervise("reclaim", reclaimer, toReclaim);
             } else {
                 start(parts, rebuilder, new PagePrefaulter(log, supply, scheduler));
-                parts.supervisor().supervise("sort", sorter, toSort);
-                startScrub(parts.supervisor(), context);
+                parts.tasks().supervisor().supervise("sort", sorter, toSort);
+                startScrub(parts.tasks().supervisor(), context);
             }
         } catch (Throwable failure) {
-            parts.supervisor().close(); // the caller closes the files
+            parts.tasks().supervisor().close(); // the caller closes the files
             throw failure;
         }
         return parts;
@@ -402,8 +398,8 @@ final class StoreAssembly {
     }
 
     private void start(StoreParts parts, MemtableRebuilder rebuilder, PagePrefaulter pages) {
-        Supervisor supervisor = parts.supervisor();
-        supervisor.supervise("segment-supply", parts.supply(), toSupply);
+        Supervisor supervisor = parts.tasks().supervisor();
+        supervisor.supervise("segment-supply", parts.segments().supply(), toSupply);
         supervisor.supervise(
                 "index-rebuild",
                 () -> {
@@ -412,9 +408,9 @@ final class StoreAssembly {
                 },
                 toRebuild);
         supervisor.supervise("sync", parts.groupCommit(), toSync);
-        supervisor.supervise("reclaim", parts.reclaimer(), toReclaim);
-        supervisor.supervise("compaction", parts.compaction(), toCompaction);
-        supervisor.supervise("flush", parts.flush(), toFlush);
+        supervisor.supervise("reclaim", parts.tasks().reclaimer(), toReclaim);
+        supervisor.supervise("compaction", parts.tasks().compaction(), toCompaction);
+        supervisor.supervise("flush", parts.tasks().flush(), toFlush);
     }
 
     private void startScrub(Supervisor supervisor, CompactionContext context) {

@@ -99,9 +99,9 @@ class StoreBucket implements Bucket {
         this.groupCommit = parts.groupCommit();
         this.readPath = parts.readPath();
         this.verified = readPath.verifying();
-        this.transacting = parts.transacting();
+        this.transacting = parts.isolation().scope();
         this.transactions = new Transactions(parts);
-        this.starvationGuard = parts.starvationGuard();
+        this.starvationGuard = parts.isolation().starvationGuard();
         this.events = parts.events();
         this.loads = parts.loads();
         this.clock = parts.expiryClock();

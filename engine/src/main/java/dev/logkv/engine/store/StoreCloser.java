@@ -144,11 +144,11 @@ final class StoreCloser {
         }
         parts.writePath().close();
         IllegalStateException reason = Health.closedException(null);
-        parts.throttle().end(reason);
-        parts.spaceWait().end();
-        parts.supervisor().close();
-        parts.flush().abandon(reason);
-        parts.compaction().abandon(reason);
+        parts.pressure().throttle().end(reason);
+        parts.pressure().spaceWait().end();
+        parts.tasks().supervisor().close();
+        parts.tasks().flush().abandon(reason);
+        parts.tasks().compaction().abandon(reason);
         parts.groupCommit().close();
         try {
             parts.environment()
@@ -186,8 +186,8 @@ final class StoreCloser {
             }
             hasEndedLog = true;
         }
-        run(patiently(parts.reclaimer()::close));
-        run(parts.finished()::deletePassing);
+        run(patiently(parts.tasks().reclaimer()::close));
+        run(parts.segments().finished()::deletePassing);
         View view = parts.state().view();
         for (Memtable memtable : view.memtables()) {
             run(memtable::close);
@@ -243,13 +243,13 @@ final class StoreCloser {
      * the log may start with that segment by now; the next open decides.
      */
     private void deleteUnused() throws Exception {
-        SegmentSupply.Ready unused = parts.supply().surrender();
+        SegmentSupply.Ready unused = parts.segments().supply().surrender();
         if (unused != null) {
             unused.memory().close();
-            if (parts.health().isPoisoned() || parts.active().isInDoubt()) {
+            if (parts.health().isPoisoned() || parts.segments().active().isInDoubt()) {
                 unused.segment().close();
             } else {
-                parts.factory().delete(unused.segment());
+                parts.segments().factory().delete(unused.segment());
             }
         }
     }

@@ -144,7 +144,7 @@ final class StoreFeeds {
             // The log must durably contain the bucket changes that the feed already knows of.
             parts.groupCommit().sync();
             // From now on the log is synced every second, regardless of the options.
-            call("changes", parts.finished()::isHeldNow);
+            call("changes", parts.segments().finished()::isHeldNow);
             feed.skip();
             return feed;
         } catch (Throwable failure) {

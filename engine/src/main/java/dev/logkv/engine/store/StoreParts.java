@@ -36,34 +36,47 @@ record StoreParts(
         Environment environment,
         Options options,
         Events events,
+        Measures measures,
         Directory directory,
-        SegmentFactory factory,
         TableSet tables,
         Health health,
         ReadState state,
-        Snapshots snapshots,
         Leaks leaks,
         PointReads reads,
         ReadPath readPath,
-        ConflictChecker changes,
-        StarvationGuard starvationGuard,
-        TransactionScope transacting,
         WritePath writePath,
-        ActiveSegment active,
         GroupCommit groupCommit,
-        SegmentSupply supply,
-        Throttle throttle,
-        SpaceWait spaceWait,
-        Headroom headroom,
-        GarbageMeter garbage,
-        FlushTask flush,
-        CompactionTask compaction,
-        FinishedSegments finished,
-        Reclaimer reclaimer,
         Checkpointer checkpointer,
         Loads loads,
-        Supervisor supervisor,
-        Measures measures) {
+        Segments segments,
+        Isolation isolation,
+        Pressure pressure,
+        Tasks tasks) {
+
+    /** The owners of the log's segments, in the order of a segment's life. */
+    record Segments(
+            SegmentFactory factory,
+            SegmentSupply supply,
+            ActiveSegment active,
+            FinishedSegments finished) {}
+
+    /** What isolates snapshots and transactions from other writers. */
+    record Isolation(
+            Snapshots snapshots,
+            ConflictChecker conflicts,
+            StarvationGuard starvationGuard,
+            TransactionScope scope) {}
+
+    /** What delays writers when memory or disk space is short, and the estimates of that space. */
+    record Pressure(
+            Throttle throttle, SpaceWait spaceWait, Headroom headroom, GarbageMeter garbage) {}
+
+    /** The supervisor of all background tasks, and the tasks that maintain the tree. */
+    record Tasks(
+            Supervisor supervisor,
+            FlushTask flush,
+            CompactionTask compaction,
+            Reclaimer reclaimer) {}
 
     /** Returns the clock by which entries expire. */
     InstantSource expiryClock() {

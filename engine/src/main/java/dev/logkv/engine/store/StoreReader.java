@@ -249,12 +249,12 @@ final class StoreReader {
      * published; see {@link ReadPoint}.
      */
     private void show() {
-        synchronized (parts.snapshots()) {
+        synchronized (parts.isolation().snapshots()) {
             parts.state().publish(followed.log().nextSequence() - 1);
             parts.tables()
                     .follow(
                             parts.state(),
-                            parts.reclaimer(),
+                            parts.tasks().reclaimer(),
                             followed.memtables().memtables(),
                             followed.log().segments().reversed().toArray(Segment[]::new),
                             hints);

@@ -430,7 +430,7 @@ final class StoreTransaction implements Transaction {
                     "transact commits when its body returns: remove the call to"
                             + " commit(), or use begin()");
         }
-        parts.transacting().check();
+        parts.isolation().scope().check();
         if (!end()) {
             throw endedException();
         }
@@ -494,7 +494,7 @@ final class StoreTransaction implements Transaction {
                 writes::all,
                 reads,
                 parts.state(),
-                parts.changes(),
+                parts.isolation().conflicts(),
                 clock,
                 beginning.sequence());
     }

@@ -66,7 +66,7 @@ final class Transactions {
 
     private <T extends @Nullable Object, X extends Exception> T run(
             CallbackKind callback, Attempt<T, X> body, Durability durability) throws X {
-        parts.transacting().check();
+        parts.isolation().scope().check();
         Scheduler scheduler = parts.environment().scheduler();
         Conflicts conflicts = new Conflicts();
         long endMillis = Long.MAX_VALUE;
@@ -123,7 +123,7 @@ final class Transactions {
             ReadSet reads,
             Conflicts conflicts)
             throws X {
-        try (StarvationGuard.Turn turn = parts.starvationGuard().begin(reads)) {
+        try (StarvationGuard.Turn turn = parts.isolation().starvationGuard().begin(reads)) {
             while (true) {
                 StoreTransaction transaction = new StoreTransaction(parts, false, null);
                 try {
@@ -162,7 +162,7 @@ final class Transactions {
         boolean mayBeInvited = isRetried && durability == Durability.SYNC;
         long began = mayBeInvited ? scheduler.millis() : 0;
         try {
-            parts.transacting().enter(callback);
+            parts.isolation().scope().enter(callback);
             result = body.run(transaction);
         } catch (Throwable failure) {
             transaction.close();
@@ -172,7 +172,7 @@ final class Transactions {
             }
             throw failure;
         } finally {
-            parts.transacting().exit();
+            parts.isolation().scope().exit();
         }
         if (transaction.end()) { // the body may have closed it to abort
             transaction.commitNow(

@@ -83,7 +83,7 @@ public final class StoreAccess {
 
     /** Returns whether the calling thread's transaction has priority over other writers. */
     public static boolean hasPriority(LogKV db) {
-        return PriorityAccess.hasPriority(((Store) db).parts().starvationGuard());
+        return PriorityAccess.hasPriority(((Store) db).parts().isolation().starvationGuard());
     }
 
     /** Returns a hold at the current start of the log, without writing its file. */
