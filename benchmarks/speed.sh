@@ -43,10 +43,10 @@ build_snapshot() {
 
 build_harness() {
     local sum log stamp=benchmarks/target/speed.sum
-    sum=$(checksum "$JAVA_HOME" pom.xml benchmarks/pom.xml benchmarks/src/main)
+    sum=$(checksum "$JAVA_HOME" pom.xml benchmarks/pom.xml benchmarks/src/main tests/testkit/src/main)
     [ "$(cat "$stamp" 2>/dev/null)" != "$sum" ] || [ ! -d "engine/$harness/classes" ] || return 0
     echo "speed: building the benchmarks" >&2
-    if ! log=$(fast_maven "$harness" -Pbenchmarks -Dmaven.test.skip=true -Dtestkit.skip=true \
+    if ! log=$(fast_maven "$harness" -Pbenchmarks -Dmaven.test.skip=true \
         -pl benchmarks -am package 2>&1 </dev/null); then
         grep -v '^\[INFO\]' <<<"$log" >&2
         return 1
@@ -78,7 +78,7 @@ speed() {
     mkdir -p "$builds"
     build_harness || refuse "cannot build the benchmarks, see above"
     local java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -cp
-        "benchmarks/$harness/classes:benchmarks/$harness/lib/*:engine/$harness/classes"
+        "benchmarks/$harness/classes:benchmarks/$harness/lib/*:engine/$harness/classes:tests/testkit/$harness/classes"
         dev.logkv.benchmarks.Benchmarks speed "${options[@]}")
     [[ " ${options[*]} " != *' --help '* ]] || exec "${java[@]}"
     "${java[@]}" --check || exit 2

@@ -85,7 +85,7 @@ final class ClusterLatency extends ClusterPart {
     /** Sends the command of {@code logkv cluster move-leader}, whose JVM would slow the nodes. */
     private Pacing.Measured runWithHandover(PacedLoad load, List<Server> nodes, Server successor)
             throws IOException, InterruptedException {
-        String id = ClusterStatus.of(successor).self();
+        String id = LocalCluster.statusOf(successor).self();
         try (Connection connection = nodes.getFirst().connect()) {
             var request =
                     new FutureTask<>(

@@ -99,7 +99,8 @@ final class Handovers {
         @Override
         public void move(Server leader, Server successor) throws IOException {
             try (Connection connection = leader.connect()) {
-                connection.call("CLUSTER", "MOVELEADER", "0", ClusterStatus.of(successor).self());
+                connection.call(
+                        "CLUSTER", "MOVELEADER", "0", LocalCluster.statusOf(successor).self());
             }
         }
 

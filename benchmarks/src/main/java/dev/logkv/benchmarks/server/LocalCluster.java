@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.server;
 
+import dev.logkv.testkit.ClusterStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,12 @@ public final class LocalCluster implements AutoCloseable {
         this.factory = factory;
     }
 
+    static ClusterStatus statusOf(Server node) throws IOException {
+        try (Connection connection = node.connect()) {
+            return ClusterStatus.parse(connection.call("CLUSTER", "STATUS"));
+        }
+    }
+
     /** Returns a thread-safe view of the nodes. */
     public List<Server> nodes() {
         return Collections.unmodifiableList(nodes);
@@ -69,13 +76,14 @@ public final class LocalCluster implements AutoCloseable {
                 sandbox.timeout(),
                 nodes,
                 () -> {
+                    ClusterStatus status = null;
                     for (Server node : nodes) {
-                        ClusterStatus status = ClusterStatus.of(node);
-                        if (!status.isSettled(nodes.size())) {
+                        status = statusOf(node);
+                        if (status.members().size() != nodes.size() || !status.isSettled()) {
                             throw new IOException(status.text());
                         }
                     }
-                    return ClusterStatus.of(nodes.getFirst());
+                    return status;
                 });
     }
 
@@ -89,7 +97,7 @@ public final class LocalCluster implements AutoCloseable {
         ClusterStatus status = awaitSettled();
         var targets = new TreeMap<Integer, Load.Target>();
         try (Connection connection = nodes.getFirst().connect()) {
-            for (int i = 0; targets.size() < status.lines("shard").size(); i++) {
+            for (int i = 0; targets.size() < status.shards().size(); i++) {
                 String tag = "{" + i + "}";
                 int shard =
                         status.shardOf(
@@ -159,7 +167,7 @@ public final class LocalCluster implements AutoCloseable {
     private List<Map.Entry<Integer, Long>> applied() throws IOException {
         var replicas = new ArrayList<Map.Entry<Integer, Long>>();
         for (Server node : nodes) {
-            replicas.addAll(ClusterStatus.of(node).applied().entrySet());
+            replicas.addAll(statusOf(node).applied().entrySet());
         }
         return replicas;
     }

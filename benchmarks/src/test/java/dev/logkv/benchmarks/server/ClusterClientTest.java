@@ -3,6 +3,7 @@ package dev.logkv.benchmarks.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.logkv.testkit.ClusterStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,12 +20,12 @@ class ClusterClientTest {
     private static final String STATUS =
             """
             cluster id=c version=7 self=b shards=2
-            member id=a port=7000 reachable=1
-            member id=b port=7001 reachable=1
-            shard index=0 first_slot=0 last_slot=8191 leader=b settled=1
+            member id=a port=7000 reachable=1 leaving=0
+            member id=b port=7001 reachable=1 leaving=0
+            shard index=0 first_slot=0 last_slot=8191 leader=b settled=1 assigned=a,b
             copy shard=0 member=a role=follower applied=8
             copy shard=0 member=b role=leader applied=9
-            shard index=1 first_slot=8192 last_slot=16383 leader=a settled=1
+            shard index=1 first_slot=8192 last_slot=16383 leader=a settled=1 assigned=a,b
             copy shard=1 member=a role=leader applied=5
             copy shard=1 member=b role=follower applied=4
             """;
@@ -67,14 +68,15 @@ class ClusterClientTest {
 
     @Test
     void status_twoShards_givesLeadersSlotsAndOwnIndexes() throws IOException {
-        var status = new ClusterStatus(STATUS);
+        var status = ClusterStatus.parse(STATUS);
 
         assertThat(status.leaderPort(0)).isEqualTo(7001);
         assertThat(List.of(status.shardOf(8191), status.shardOf(8192))).containsExactly(0, 1);
         assertThat(status.applied()).isEqualTo(Map.of(0, 9L, 1, 4L));
-        assertThat(status.isSettled(2)).isTrue();
-        assertThat(status.isSettled(3)).isFalse();
-        assertThat(new ClusterStatus(STATUS.replace("follower", "learner")).isSettled(2)).isFalse();
+        assertThat(status.isSettled()).isTrue();
+        assertThat(status.memberIds()).containsExactly("a", "b");
+        assertThat(ClusterStatus.parse(STATUS.replace("follower", "learner")).isSettled())
+                .isFalse();
     }
 
     /** Feeds the input one byte at a time. */

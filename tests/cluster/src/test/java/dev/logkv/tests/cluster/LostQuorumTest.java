@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.InSuite;
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Directories;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;

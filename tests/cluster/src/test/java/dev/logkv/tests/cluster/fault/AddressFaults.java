@@ -2,8 +2,8 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.Directories;
 import dev.logkv.tests.cluster.harness.Host;
 import dev.logkv.tests.cluster.harness.TestNode;

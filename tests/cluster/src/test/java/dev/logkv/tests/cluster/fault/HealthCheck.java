@@ -2,10 +2,10 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.testkit.Reply;
 import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package dev.logkv.tests.cluster.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.testkit.Reply;
 import dev.logkv.tests.cluster.harness.Await;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.logkv.tests.cluster.harness;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.testkit.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.testkit.Reply;
 import dev.logkv.testkit.RespClient;
 import java.io.IOException;

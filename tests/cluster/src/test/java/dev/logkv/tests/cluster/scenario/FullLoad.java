@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.testkit.ClusterStatus;
 import dev.logkv.testkit.Reply;
 import dev.logkv.testkit.RespClient;
 import dev.logkv.tests.cluster.harness.ClusterClient;
-import dev.logkv.tests.cluster.harness.ClusterStatus;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.ArrayDeque;

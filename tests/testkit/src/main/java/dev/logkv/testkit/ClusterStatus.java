@@ -1,4 +1,4 @@
-package dev.logkv.tests.cluster.harness;
+package dev.logkv.testkit;
 
 import static java.util.Objects.requireNonNull;
 
@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The reply to {@code CLUSTER STATUS}. {@link #toString} returns it as it was received. */
+/**
+ * The reply to {@code CLUSTER STATUS}, for tests and benchmarks. It shares no code with the
+ * product. {@link #toString} returns it as it was received.
+ */
 public record ClusterStatus(String text, List<Line> lines) {
 
     public static ClusterStatus parse(String text) {
@@ -30,6 +33,11 @@ public record ClusterStatus(String text, List<Line> lines) {
 
     public Line cluster() {
         return all("cluster").getFirst();
+    }
+
+    /** Returns the id of the node that replied. */
+    public String self() {
+        return cluster().get("self");
     }
 
     public List<Line> members() {
@@ -62,6 +70,22 @@ public record ClusterStatus(String text, List<Line> lines) {
     /** Returns the id of a shard's leader, or {@code -}. */
     public String leader(int shard) {
         return shards().get(shard).get("leader");
+    }
+
+    /** Returns the client port of a shard's leader, which must exist. */
+    public int leaderPort(int shard) {
+        return (int) members().get(memberIds().indexOf(leader(shard))).number("port");
+    }
+
+    /** Returns the applied index of each replica of the node that replied, by shard. */
+    public Map<Integer, Long> applied() {
+        var applied = new HashMap<Integer, Long>();
+        for (Line copy : all("copy")) {
+            if (copy.get("member").equals(self())) {
+                applied.put((int) copy.number("shard"), copy.number("applied"));
+            }
+        }
+        return applied;
     }
 
     /** Returns the ids of the members that should have a replica of a shard. */
