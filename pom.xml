@@ -134,6 +134,9 @@
         <test.timed>false</test.timed>
         <!-- Where the reports go, below the build directory. -->
         <test.reports>surefire-reports</test.reports>
+        <!-- With the default sizes, loading classes and compiling them cause full collections. -->
+        <test.memory>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.pages}</test.memory>
+        <test.pages/>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
         <!-- Short tests end before the optimizing compiler pays off. Empty for both compilers. -->
@@ -521,7 +524,7 @@
                 <configuration>
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>
-                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args}</argLine>
+                    <argLine>-ea ${test.memory} ${test.jit} ${test.jvm.args}</argLine>
                     <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
                     <trimStackTrace>false</trimStackTrace>
                     <systemPropertyVariables>
@@ -551,7 +554,7 @@
                             <excludedGroups>${omitted.groups}</excludedGroups>
                             <failIfNoTests>false</failIfNoTests>
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                            <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
+                            <argLine>-ea ${test.memory} ${test.jit} ${test.jvm.args} -Duser.language=tr -Duser.country=TR -Duser.language.format=ar -Duser.country.format=EG -Duser.timezone=Asia/Kolkata -Dfile.encoding=COMPAT</argLine>
                             <environmentVariables>
                                 <LC_ALL>C</LC_ALL>
                             </environmentVariables>
@@ -621,6 +624,18 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <!-- Huge pages save CPU time. Where they are disabled, the JVM would warn on standard output. -->
+        <profile>
+            <id>linux</id>
+            <activation>
+                <os>
+                    <name>linux</name>
+                </os>
+            </activation>
+            <properties>
+                <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
+            </properties>
         </profile>
         <!-- The modules that publish nothing, which installing the libraries does not need. -->
         <profile>

@@ -101,7 +101,7 @@
                                     <groups>${included.groups}</groups>
                                     <excludedGroups>${omitted.groups}</excludedGroups>
                                     <forkCount>1</forkCount>
-                                    <argLine>-ea -Xmx1g -XX:+UseSerialGC ${test.jit.late} ${test.jvm.args}</argLine>
+                                    <argLine>-ea ${test.memory} ${test.jit.late} ${test.jvm.args}</argLine>
                                 </configuration>
                             </execution>
                         </executions>

@@ -3,13 +3,17 @@ package dev.logkv.cli.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.cli.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +23,14 @@ import java.util.concurrent.TimeUnit;
 final class Terminal implements AutoCloseable {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String PROMPT = "-- the command has ended --";
+
+    /** Verifying classes is much of the time of such short runs. */
+    private static final List<String> QUICK_START =
+            List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote");
 
     /** Ends a command that waits for something that never happens. */
     private static final int SECONDS_MAX = 180;
@@ -35,7 +47,7 @@ final class Terminal implements AutoCloseable {
         bin = Files.createDirectory(directory.resolve("bin"));
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
         install("logkv", jvm(Main.class));
-        install("java", quoted(jdk + "/java") + " -XX:TieredStopAtLevel=1");
+        install("java", quoted(jdk + "/java") + " " + String.join(" ", QUICK_START));
         install(
                 "javac",
                 quoted(jdk + "/javac")
@@ -53,7 +65,7 @@ final class Terminal implements AutoCloseable {
         environment.keySet().removeIf(name -> name.startsWith("LOGKV_"));
         environment.put("LOGKV_WARM_UP", "no");
         environment.put("PATH", bin + ":" + System.getenv("PATH"));
-        environment.put("CLASSPATH", CLASS_PATH + ":.");
+        environment.put("CLASSPATH", library() + ":.");
         environment.put("EXAMPLES", examples.toString());
         shell = builder.redirectError(directory.resolve("stderr.log").toFile()).start();
     }
@@ -108,16 +120,16 @@ final class Terminal implements AutoCloseable {
     }
 
     private static String jvm(Class<?> main) {
-        // Verifying classes is much of the time of such short runs.
-        var options =
-                List.of(
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote",
-                        "-Xmx256m",
-                        "--sun-misc-unsafe-memory-access=allow");
+        var options = new ArrayList<>(QUICK_START);
+        options.addAll(List.of("-Xmx256m", "--sun-misc-unsafe-memory-access=allow"));
         return ChildJvm.command(CLASS_PATH, main, options).stream()
                 .map(Terminal::quoted)
                 .collect(joining(" "));
+    }
+
+    private static Path library() {
+        URL location = LogKV.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString()));
     }
 
     private static String quoted(String word) {
