@@ -134,8 +134,8 @@
         <test.timed>false</test.timed>
         <!-- Where the reports go, below the build directory. -->
         <test.reports>surefire-reports</test.reports>
-        <!-- With the default sizes, loading classes and compiling them cause full collections. -->
-        <test.memory>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m ${test.pages}</test.memory>
+        <!-- The heap of every test JVM. The profile "linux" sets its pages. -->
+        <test.memory>-Xmx1g -XX:+UseSerialGC ${test.pages}</test.memory>
         <test.pages/>
         <!-- Extra options for the test JVM, set per module. -->
         <test.jvm.args/>
