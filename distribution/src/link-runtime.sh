@@ -9,6 +9,8 @@ modules=$modules,java.naming,java.sql                                 # Ratis
 modules=$modules,java.xml                                             # the AWS SDK
 modules=$modules,jdk.charsets                                         # import --encoding
 modules=$modules,java.instrument,jdk.jcmd,jdk.jfr                     # agents and diagnosis
+# Without this, nothing loads jdk.jfr, and the JVM hides the command that sets the JIT directives of a node.
+modules=$modules,jdk.management.jfr
 
 rm -rf "$runtime"
 # Line numbers stay, for stack traces. Uncompressed classes load faster, and make a smaller tar.gz.
