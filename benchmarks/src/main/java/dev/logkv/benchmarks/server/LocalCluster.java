@@ -79,7 +79,7 @@ public final class LocalCluster implements AutoCloseable {
                     ClusterStatus status = null;
                     for (Server node : nodes) {
                         status = statusOf(node);
-                        if (status.members().size() != nodes.size() || !status.isSettled()) {
+                        if (!status.isSettled(nodes.size())) {
                             throw new IOException(status.text());
                         }
                     }

@@ -73,9 +73,9 @@ class ClusterClientTest {
         assertThat(status.leaderPort(0)).isEqualTo(7001);
         assertThat(List.of(status.shardOf(8191), status.shardOf(8192))).containsExactly(0, 1);
         assertThat(status.applied()).isEqualTo(Map.of(0, 9L, 1, 4L));
-        assertThat(status.isSettled()).isTrue();
-        assertThat(status.memberIds()).containsExactly("a", "b");
-        assertThat(ClusterStatus.parse(STATUS.replace("follower", "learner")).isSettled())
+        assertThat(status.isSettled(2)).isTrue();
+        assertThat(status.isSettled(3)).isFalse();
+        assertThat(ClusterStatus.parse(STATUS.replace("follower", "learner")).isSettled(2))
                 .isFalse();
     }
 

@@ -100,7 +100,12 @@ public record ClusterStatus(String text, List<Line> lines) {
     public boolean isSettled() {
         int replicas = Math.min(3, members().size());
         return members().stream().allMatch(m -> m.flag("reachable") && !m.flag("leaving"))
-                && IntStream.range(0, shards().size()).allMatch(s -> isSettled(s, replicas));
+                && IntStream.range(0, shards().size()).allMatch(s -> isShardSettled(s, replicas));
+    }
+
+    /** Like {@link #isSettled()}, for a cluster that must have this many members. */
+    public boolean isSettled(int members) {
+        return members().size() == members && isSettled();
     }
 
     /** Returns whether the node calls the cluster healthy. */
@@ -113,7 +118,7 @@ public record ClusterStatus(String text, List<Line> lines) {
         return text;
     }
 
-    private boolean isSettled(int shard, int replicas) {
+    private boolean isShardSettled(int shard, int replicas) {
         List<String> roles = copies(shard).stream().map(copy -> copy.get("role")).toList();
         return shards().get(shard).flag("settled")
                 && !leader(shard).equals("-")
