@@ -205,7 +205,7 @@ public final class SeededBugs {
                         "log/recovery/TornTailRepair.java",
                         "makeDurable(scanned, inspection.durablePosition());",
                         "",
-                        "crash rolls#5"),
+                        "crash rolls#10"),
                 SeededBug.of(
                         "recovery forces what it has read, but does not write it again",
                         "log/recovery/TornTailRepair.java",
@@ -423,7 +423,7 @@ public final class SeededBugs {
                         "write/Reclaimer.java",
                         "case Retired.Values values -> view.holds(values.segment());",
                         "case Retired.Values values -> view.holds(values.segment()) && view.version() == null;",
-                        "model"),
+                        "model#4"),
                 SeededBug.of(
                         "a segment with a single value left goes",
                         "version/VersionBuilder.java",

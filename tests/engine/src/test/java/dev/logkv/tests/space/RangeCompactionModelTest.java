@@ -29,6 +29,7 @@ public class RangeCompactionModelTest {
 
     private static final int KEYS = 600;
     private static final int OPERATIONS = 4_000;
+    private static final int SCHEDULES = 16;
     private static final Options OPTIONS =
             Options.builder().segmentBytes(16 << 10).tableBytes(4 << 10).build();
 
@@ -51,14 +52,20 @@ public class RangeCompactionModelTest {
 
     /**
      * The first scan leaves a skip hint. The compacted tables are newer than it, while the old ones
-     * on both sides of them still need the tombstones above.
+     * on both sides of them still need the tombstones above. Only some schedules of the background
+     * compactions leave the tables like that.
      */
     @Test
     public void compactRange_amidSkippedTombstones_bringsNoKeyBack() {
+        IntStream.rangeClosed(1, SCHEDULES)
+                .forEach(RangeCompactionModelTest::compactAmidTombstones);
+    }
+
+    private static void compactAmidTombstones(int seed) {
         int keys = 2_000;
         int middle = keys / 2;
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-                LogKV db = SimulatedStore.open(fs, OPTIONS, 1, new VirtualClock()).db()) {
+                LogKV db = SimulatedStore.open(fs, OPTIONS, seed, new VirtualClock()).db()) {
             IntStream.range(0, keys).forEach(n -> db.put(key(n), new byte[40]));
             db.compact();
             IntStream.range(0, keys).forEach(n -> db.delete(key(n)));
