@@ -128,12 +128,8 @@
         <omitted.groups>no-such-tag</omitted.groups>
         <!-- The JUnit tags that every run requires. -->
         <included.groups>any() | none()</included.groups>
-        <!-- The tests that CI runs after verify. -->
-        <rest.groups>slow &amp; !core</rest.groups>
         <!-- Whether SlowTestReporter names the classes that have outgrown their tags. -->
         <test.timed>false</test.timed>
-        <!-- Where the reports go, below the build directory. -->
-        <test.reports>surefire-reports</test.reports>
         <!-- The heap of every test JVM. The profile "linux" sets its pages. -->
         <test.memory>-Xmx1g -XX:+UseSerialGC ${test.pages}</test.memory>
         <test.pages/>
@@ -525,7 +521,6 @@
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>
                     <argLine>-ea ${test.memory} ${test.jit} ${test.jvm.args}</argLine>
-                    <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
                     <trimStackTrace>false</trimStackTrace>
                     <systemPropertyVariables>
                         <!-- The directory of this pom, for tests that read the sources. -->
@@ -681,16 +676,14 @@
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
                 <!-- A whole build runs these once, in the locales that are harder to pass in. -->
                 <locales.only>text</locales.only>
-                <omitted.groups>long,${rest.groups}</omitted.groups>
+                <omitted.groups>long,slow &amp; !core</omitted.groups>
                 <test.timed>true</test.timed>
             </properties>
         </profile>
-        <!-- Only the tests that CI runs after verify. -->
+        <!-- Adds the slow tests that verify leaves to CI. -->
         <profile>
-            <id>rest</id>
+            <id>slow</id>
             <properties>
-                <included.groups>${rest.groups}</included.groups>
-                <test.reports>rest/surefire-reports</test.reports>
                 <omitted.groups>long</omitted.groups>
             </properties>
         </profile>
@@ -705,7 +698,7 @@
             </properties>
         </profile>
 
-        <!-- The tests of verify, rest and long together. -->
+        <!-- Adds the slow and the long tests. -->
         <profile>
             <id>all</id>
             <properties>

@@ -13,7 +13,7 @@ import processes
 
 LOG = "log.txt"
 BUILDS = ("target", "target/*")
-"""Where a module has its outputs: ./dev and .ci/run use directories of their own."""
+"""Where a module has its outputs: ./dev uses a directory of its own."""
 REPORTS = "surefire-reports"
 EVIDENCE = ("cluster-failures", "fuzz")
 """The directories in which tests leave logs and inputs after a failure."""
@@ -32,7 +32,6 @@ class Attempt:
     ran: list[str] = field(default_factory=list)
     skipped: dict[str, str] = field(default_factory=dict)
     """Each skipped test, with the reason that it gave."""
-    verify_seconds: int | None = None
 
 
 def run(
@@ -96,5 +95,3 @@ def _read_log(attempt: Attempt, log: str) -> None:
     """Adds what a script has printed about its checks."""
     attempt.count += sum(map(int, re.findall(r"^(?:\w+: )?(\d+) passed, 0 failed", log, re.MULTILINE)))
     attempt.skipped.update(re.findall(r"^skipped: (.+?): (.*)", log, re.MULTILINE))
-    if verify := re.search(r"^verify: (\d+) s", log, re.MULTILINE):
-        attempt.verify_seconds = int(verify[1])

@@ -50,11 +50,10 @@ def clock(seconds: float) -> str:
 
 
 def _cells(attempt: Attempt) -> list[str]:
-    verify = "" if attempt.verify_seconds is None else f" (verify {clock(attempt.verify_seconds)})"
     log = f"{attempt.directory}/{LOG}"
     return [
         f"**{attempt.problem}**" if attempt.problem else "ok",
-        clock(attempt.seconds) + verify,
+        clock(attempt.seconds),
         str(attempt.count),
         f"[{log}]({log})",
         f"`{shlex.join(attempt.command)}`",

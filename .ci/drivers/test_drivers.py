@@ -99,7 +99,7 @@ class DriverTest(unittest.TestCase):
 
     def test_gate_runs_the_commit_with_its_seed_and_reports(self) -> None:
         keys = {"ci": "takes = 0\nscript = x", "a": "takes = 0\ngate = A#b* -Dx=1", "b": "omitted = too long"}
-        self.commit(keys, ci="echo 'verify: 61 s'; echo '7 passed, 0 failed'", a=PASSES, b="false")
+        self.commit(keys, ci="echo '7 passed, 0 failed'", a=PASSES, b="false")
         (self.checkout / "a.sh").write_text("false")
         seed = int(output_of(self.checkout, "git", "rev-parse", "HEAD")[:8], 16) % 2**31
 
@@ -107,7 +107,7 @@ class DriverTest(unittest.TestCase):
         options = f"-Dx=1 -Dlogkv.test.timeoutSeconds=400 -Dlogkv.seed={seed}"
         self.assertCountEqual(self.calls(), ["suite ci", f"suite a A#b* {options}"])
         self.assertIn("uncommitted", self.printed)
-        for text in [": passed", "(verify 1:01) | 7 |", f"'A#b*' {options}`", "| b | too long |"]:
+        for text in [": passed", "| 7 |", f"'A#b*' {options}`", "| b | too long |"]:
             self.assertIn(text, self.report())
 
     def test_gate_gives_the_seed_to_a_script_that_runs_maven(self) -> None:

@@ -30,9 +30,9 @@ jobs:
       - if: runner.os == 'Linux'
         run: .ci/run
       - if: runner.os == 'macOS'
-        run: ./mvnw -B verify && ./mvnw -B -Prest test
+        run: ./mvnw -B verify -Pslow
       - if: runner.os == 'Windows'
-        run: ./mvnw.cmd -B verify && ./mvnw.cmd -B -Prest test
+        run: ./mvnw.cmd -B verify -Pslow
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -25,7 +25,7 @@
         <locales.skip>false</locales.skip>
         <!-- The longest module. -->
         <forkCount>2</forkCount>
-        <!-- The concurrency tests, which run after verify, must also meet optimized code. Hot methods
+        <!-- The concurrency tests must also meet optimized code. Hot methods
              then reach the optimizing compiler, at ten times its usual thresholds. -->
         <test.jit.late>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit.late>
         <test.concurrent>**/concurrency/*Test.java,**/*ThreadsTest.java</test.concurrent>
@@ -74,7 +74,7 @@
 
     <profiles>
         <profile>
-            <id>rest</id>
+            <id>slow</id>
             <build>
                 <plugins>
                     <plugin>
