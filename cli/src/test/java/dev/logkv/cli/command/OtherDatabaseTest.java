@@ -54,6 +54,36 @@ class OtherDatabaseTest {
     }
 
     @Test
+    void backupRepository_isNamed_andGetsNoStore() {
+        Path store = directory.resolve("store");
+        Path backups = directory.resolve("backups");
+        Cli.run("put", store, "k", "v");
+        assertThat(Cli.run("backup", store, backups).exitCode()).isZero();
+        String[] names = backups.toFile().list();
+
+        for (Cli.Result result :
+                List.of(
+                        Cli.run("put", backups, "k", "v"),
+                        Cli.run("verify", backups),
+                        Cli.run("backup", backups, store))) {
+            assertThat(result.exitCode()).isEqualTo(4);
+            assertThat(result.err()).contains("it is a backup repository", "'logkv restore'");
+        }
+        assertThat(backups.toFile().list()).containsExactlyInAnyOrder(names);
+    }
+
+    @Test
+    void backupRepositoryOfACluster_getsNoStore() {
+        Path store = directory.resolve("store");
+        Path backups = directory.resolve("backups");
+        Cli.run("put", store, "k", "v");
+        assertThat(Cli.run("backup", store, backups.resolve("shards/0")).exitCode()).isZero();
+
+        assertThat(Cli.run("put", backups, "k", "v").err()).contains("repository of a cluster");
+        assertThat(backups.toFile().list()).containsExactly("shards");
+    }
+
+    @Test
     void storeAmongItsFiles_stillOpens_andUnrelatedFilesAreNoDatabase() throws IOException {
         for (String name : List.of("CURRENT", "MANIFEST.MF", "20260301.log", "access.mdb")) {
             Files.createFile(directory.resolve(name));

@@ -77,9 +77,7 @@ public final class EngineTools {
         return new DiskFileSystem().writerOf(store);
     }
 
-    /**
-     * Returns migration advice if the file names of a directory belong to another database engine.
-     */
+    /** Returns advice if a directory's file names are those of another engine, or of backups. */
     public static Optional<String> describeOtherDatabase(List<String> fileNames) {
         return OtherDatabase.describe(fileNames);
     }

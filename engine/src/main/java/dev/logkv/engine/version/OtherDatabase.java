@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Recognizes the directory of another database engine by the names of its files. */
+/** Recognizes another database engine's directory, or a backup repository, by its file names. */
 public final class OtherDatabase {
 
     private static final Pattern ROCKSDB_FILE =
             Pattern.compile("(MANIFEST|OPTIONS)-[0-9]{6,}|[0-9]{6,}\\.(sst|ldb)");
 
+    private static final Pattern BACKUP_FILE =
+            Pattern.compile("head-[0-9]{12}|[0-9]{12}(-0-[0-9a-f]{32}-.+)?\\.backup");
+
     private OtherDatabase() {}
 
     /**
-     * Returns a message that names the engine and explains how to migrate. Returns empty if no file
-     * belongs to another engine, or if the directory also contains a LogKV store, which earlier
+     * Returns a message that says what the directory is and how to get its data. Returns empty if
+     * no file is recognized, or if the directory also contains a LogKV store, which earlier
      * releases allowed.
      *
      * @param names the names of all files in the directory
@@ -27,10 +30,19 @@ public final class OtherDatabase {
     }
 
     private static Optional<String> describe(String name) {
+        if (isOfBackup(name)) {
+            return Optional.of(
+                    "it is a backup repository. 'logkv restore' makes a store from it in another directory, and 'logkv backups --verify' checks it");
+        }
         if (ROCKSDB_FILE.matcher(name).matches()) {
             return Optional.of(message("a RocksDB or LevelDB", name));
         }
         return name.equals("data.mdb") ? Optional.of(message("an LMDB", name)) : Optional.empty();
+    }
+
+    /** Returns whether only a backup repository has a file with this name. */
+    public static boolean isOfBackup(String name) {
+        return BACKUP_FILE.matcher(name).matches();
     }
 
     private static String message(String engine, String file) {
