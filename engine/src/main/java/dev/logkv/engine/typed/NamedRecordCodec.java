@@ -8,11 +8,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -267,6 +269,20 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                             + " lacks: add it, or declare it in @FormerNames or @RemovedComponents");
         }
         return index;
+    }
+
+    /** Returns the error for a value that has unknown components, and lacks declared ones. */
+    IllegalArgumentException possiblyRenamed(List<String> stored) {
+        List<String> unknown = stored.stream().filter(name -> find(name) == null).toList();
+        var missing = new ArrayList<>(names());
+        missing.removeIf(
+                name -> stored.stream().anyMatch(other -> Objects.equals(find(other), find(name))));
+        return new IllegalArgumentException(
+                "only the stored value has '%s', and only %s has '%s'. If a component was renamed, declare its stored name in @FormerNames. Otherwise add the stored components, or declare them in @RemovedComponents"
+                        .formatted(
+                                String.join("', '", unknown),
+                                shape.typeName(),
+                                String.join("', '", missing)));
     }
 
     private @Nullable Object readComponent(int index, String tag, ByteBuffer source) {

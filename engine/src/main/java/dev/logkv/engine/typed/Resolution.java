@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A component is <em>unknown</em> if the codec has no name or position for it. A named record
  * may have unknown components only if it has all the declared ones. Otherwise one of them may have
- * been renamed, and the codec is left to reject it.
+ * been renamed, so the value is rejected.
  */
 public final class Resolution {
 
@@ -83,8 +83,9 @@ public final class Resolution {
                 known.add(isRead ? new Named(part.name, tag, known(frame, part.value)) : part);
             }
         }
-        if (declared < record.frames().size()) {
-            all.stream().filter(part -> record.find(part.name) == null).forEach(known::add);
+        if (declared < record.frames().size()
+                && all.stream().anyMatch(part -> record.find(part.name) == null)) {
+            throw record.possiblyRenamed(all.stream().map(Named::name).toList());
         }
         return joinByName(stored, known);
     }

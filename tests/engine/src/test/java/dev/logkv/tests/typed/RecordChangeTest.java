@@ -162,6 +162,18 @@ class RecordChangeTest {
     }
 
     @Test
+    void rollback_overARenameAndAnAddition_namesBothSides() {
+        record Old(String id, int cents) {}
+        record New(String id, @Nullable String note, @FormerNames("cents") int total) {}
+        record Patched(String id, @FormerNames("total") int cents) {}
+        open(Old.class);
+        open(New.class).put(1, new New("a", "gift", 7));
+
+        assertRefused(Old.class, "stored value has 'note', 'total',", "Old has 'cents'.");
+        assertThat(open(Patched.class).get(1)).isEqualTo(new Patched("a", 7));
+    }
+
+    @Test
     void position_cannotMove_evenAfterARename() {
         record Renamed(String address) {}
         record Moved(String name, String email) {}
