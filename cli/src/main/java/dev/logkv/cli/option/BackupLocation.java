@@ -1,4 +1,16 @@
 package dev.logkv.cli.option;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
 /** The path or URL of a backup repository, as {@link PathConverter} has checked it. */
-public record BackupLocation(String text) {}
+public record BackupLocation(String text) {
+
+    /** Returns the absolute path, if this is a directory that does not exist. */
+    public Optional<Path> missingDirectory() {
+        return text.contains("://")
+                ? Optional.empty()
+                : Optional.of(Path.of(text).toAbsolutePath()).filter(Files::notExists);
+    }
+}

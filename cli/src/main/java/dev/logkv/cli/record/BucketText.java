@@ -254,7 +254,7 @@ public final class BucketText {
                                     field.bytes, Math.min(field.bytes.length, PROBLEM_CHARS_MAX)),
                             false);
             throw new IllegalArgumentException(
-                    "'%s' does not fit the %s of bucket '%s': %s. They are %s; for raw bytes, use %s"
+                    "'%s' does not fit the %s of bucket '%s': %s. Their type is %s; for raw bytes, use %s"
                             .formatted(
                                     Excerpt.of(text),
                                     isKey ? "keys" : "values",

@@ -1,6 +1,7 @@
 package dev.logkv.cli.serve;
 
 import static dev.logkv.cli.serve.ServeOption.ADVERTISE;
+import static dev.logkv.cli.serve.ServeOption.BACKUP;
 import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
@@ -30,6 +31,7 @@ import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
@@ -120,6 +122,12 @@ final class ServerRun {
             StartupRestore.run(
                     given.repository().orElseThrow(), store.directory(), given.has(CLUSTER_INIT));
         }
+        Optional.ofNullable(given.find(BACKUP, BackupLocation.class))
+                .flatMap(BackupLocation::missingDirectory)
+                .ifPresent(
+                        path ->
+                                ServerLog.info(
+                                        "the backup directory " + path + " does not exist yet"));
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (redis == null

@@ -66,6 +66,8 @@ class ServeTest {
                 "--sync",
                 "--password-file",
                 password,
+                "--backup",
+                temp.resolve("mistyped"),
                 "--compression",
                 "lz4");
 
@@ -73,6 +75,7 @@ class ServeTest {
         assertThat(lines)
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z [A-Z]+ .*"))
                 .anyMatch(line -> line.contains("found files of Redis"))
+                .anyMatch(line -> line.endsWith("mistyped does not exist yet"))
                 .anyMatch(line -> line.contains("fsynced before the reply"))
                 .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))
                 .anyMatch(line -> line.matches(".*page at http://127.0.0.1:[1-9]\\d*/, .*"));
