@@ -32,8 +32,11 @@ final class EngineInstance implements Instance {
 
     private static final int ENTRIES = 500_000;
 
-    /** The store for reads has this many small runs above its oldest one. */
-    private static final int NEWER_RUNS = 3;
+    /**
+     * The store for reads gets this many small runs by explicit flushes. The engine adds one during
+     * the fill, and by timing another after the open. With five in all, gets would compact them.
+     */
+    private static final int NEWER_RUNS = 2;
 
     /** As many as the other workloads of YCSB leave, and fewer than a quiet store compacts. */
     private static final int YCSB_RUNS = 5;
