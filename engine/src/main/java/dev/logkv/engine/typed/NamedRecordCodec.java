@@ -109,6 +109,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return frames;
     }
 
+    String place(int index) {
+        return shape.place(index);
+    }
+
     String tag(int index) {
         return tags.get(index);
     }

@@ -47,6 +47,10 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
         return shape.names();
     }
 
+    String place(int index) {
+        return shape.place(index);
+    }
+
     List<Frame> frames() {
         return frames;
     }

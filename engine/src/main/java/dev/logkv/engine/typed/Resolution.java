@@ -53,7 +53,11 @@ public final class Resolution {
             leaveOut("number " + parts.size(), parts.removeLast());
         }
         for (int i = 0; i < parts.size(); i++) {
-            parts.set(i, known(frames.get(i % frames.size()), parts.get(i)));
+            try {
+                parts.set(i, known(frames.get(i % frames.size()), parts.get(i)));
+            } catch (IllegalArgumentException e) {
+                throw codec instanceof RecordCodec<?> record ? Malformed.at(record.place(i), e) : e;
+            }
         }
         return isRecord ? join(parts, parts.size()) : join(parts);
     }
@@ -80,7 +84,11 @@ public final class Resolution {
                 String tag = record.tag(index);
                 boolean isRead = tag.equals(part.tag) || TypeTags.reads(tag, part.tag);
                 Frame frame = record.frames().get(index);
-                known.add(isRead ? new Named(part.name, tag, known(frame, part.value)) : part);
+                try {
+                    known.add(isRead ? new Named(part.name, tag, known(frame, part.value)) : part);
+                } catch (IllegalArgumentException e) {
+                    throw Malformed.at(record.place(index), e);
+                }
             }
         }
         if (declared < record.frames().size()

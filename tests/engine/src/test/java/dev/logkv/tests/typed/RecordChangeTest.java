@@ -174,6 +174,25 @@ class RecordChangeTest {
     }
 
     @Test
+    void undeclaredRename_inANestedRecord_namesTheEnclosingComponent() {
+        record Zip(String zip) {}
+        record Postcode(String postcode) {}
+        record Old(Zip billing) {}
+        record New(Postcode billing) {}
+        open(Old.class).put(1, new Old(new Zip("8001")));
+
+        assertRefused(New.class, "component billing of", "has 'zip'", "has 'postcode'");
+
+        var before = Codec.ofRecord(LOOKUP, Old.class, Map.of(Zip.class, named(Zip.class)));
+        var after =
+                Codec.ofRecord(LOOKUP, New.class, Map.of(Postcode.class, named(Postcode.class)));
+        db.bucket("p", KEYS, before).put(1, new Old(new Zip("8001")));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> db.bucket("p", KEYS, after))
+                .withMessageContainingAll("component billing of", "has 'zip'");
+    }
+
+    @Test
     void position_cannotMove_evenAfterARename() {
         record Renamed(String address) {}
         record Moved(String name, String email) {}
