@@ -38,8 +38,8 @@ final class EngineInstance implements Instance {
      */
     private static final int NEWER_RUNS = 2;
 
-    /** As many as the other workloads of YCSB leave, and fewer than a quiet store compacts. */
-    private static final int YCSB_RUNS = 5;
+    /** The explicit flushes of YCSB's store. The engine adds runs of its own. */
+    private static final int YCSB_FLUSHES = 5;
 
     /** With much larger ones, the engine compacts the store as soon as it is quiet. */
     private static final int PART_OF_NEWER_RUN = 40;
@@ -77,7 +77,7 @@ final class EngineInstance implements Instance {
             Trees.copy(setup.shared(), directory);
         }
         worker = launch(setup.jvmOptions(), directory, step == Step.PUT ? 0 : entries);
-        for (int run = NEWER_RUNS; step == Step.SCAN_AND_INSERT && run < YCSB_RUNS; run++) {
+        for (int run = NEWER_RUNS; step == Step.SCAN_AND_INSERT && run < YCSB_FLUSHES; run++) {
             worker.run(Step.PUT, entries / PART_OF_NEWER_RUN);
             worker.run(Step.FLUSH, 0);
         }
