@@ -32,7 +32,7 @@ public final class PathConverter implements ITypeConverter<Path> {
                         BackupLocation.class,
                         text ->
                                 new BackupLocation(
-                                        text.contains("://")
+                                        BackupLocation.isUrl(text)
                                                 ? text
                                                 : paths.convert(text).toString()))
                 .registerConverter(InputFile.class, text -> new InputFile(paths.convert(text)));
