@@ -74,7 +74,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException.OutOfSpace if the disk has no space for the first log segment
      * @throws LogKVException.Io if an I/O error occurs, if an {@linkplain #repairInPlace in-place
      *     repair} was interrupted and must be run again, or if the directory contains a RocksDB,
-     *     LevelDB or LMDB database instead of a store
+     *     LevelDB or LMDB database, backups or restored shards instead of a store
      * @throws IllegalStateException if the options or the tables need a {@link BlockCompressor}
      *     that is not on the class path or module path; the message names it
      */

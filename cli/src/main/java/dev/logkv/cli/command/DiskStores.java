@@ -115,11 +115,16 @@ public final class DiskStores implements Stores {
                 askEngine(directory);
             }
             throw CommandFailure.unusable(
-                    "there is no store in "
-                            + directory
-                            + "; "
-                            + EngineTools.describeOtherDatabase(fileNames(directory))
-                                    .orElse("'logkv put' and 'logkv import' create one"));
+                    "there is no store in " + directory + "; " + advice(directory));
+        }
+    }
+
+    private static String advice(Path withoutStore) {
+        try {
+            return EngineTools.describeOtherDatabase(withoutStore, fileNames(withoutStore))
+                    .orElse("'logkv put' and 'logkv import' create one");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

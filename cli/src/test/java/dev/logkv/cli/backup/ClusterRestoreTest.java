@@ -180,6 +180,7 @@ class ClusterRestoreTest {
                 .contains(Path.of("shards", "0") + ": the backups do not cover");
         assertThat(restore("target").err()).contains("logkv serve", "--cluster-init");
         assertThatThrownBy(() -> LogKV.open(target)).hasMessageContaining("--cluster-init");
+        assertThat(Cli.run("verify", target).err()).contains("--cluster-init");
         assertThat(target.toFile().list()).containsExactly("shards");
     }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that commands recognize another database's directory and leave it unchanged. */
 class OtherDatabaseTest {
@@ -53,12 +54,13 @@ class OtherDatabaseTest {
         }
     }
 
-    @Test
-    void backupRepository_isNamed_andGetsNoStore() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shards/0", "shards/1"})
+    void backupRepository_isNamed_andGetsNoStore(String shard) {
         Path store = directory.resolve("store");
         Path backups = directory.resolve("backups");
         Cli.run("put", store, "k", "v");
-        assertThat(Cli.run("backup", store, backups).exitCode()).isZero();
+        assertThat(Cli.run("backup", store, backups.resolve(shard)).exitCode()).isZero();
         String[] names = backups.toFile().list();
 
         for (Cli.Result result :
@@ -70,17 +72,6 @@ class OtherDatabaseTest {
             assertThat(result.err()).contains("it is a backup repository", "'logkv restore'");
         }
         assertThat(backups.toFile().list()).containsExactlyInAnyOrder(names);
-    }
-
-    @Test
-    void backupRepositoryOfACluster_getsNoStore() {
-        Path store = directory.resolve("store");
-        Path backups = directory.resolve("backups");
-        Cli.run("put", store, "k", "v");
-        assertThat(Cli.run("backup", store, backups.resolve("shards/0")).exitCode()).isZero();
-
-        assertThat(Cli.run("put", backups, "k", "v").err()).contains("repository of a cluster");
-        assertThat(backups.toFile().list()).containsExactly("shards");
     }
 
     @Test

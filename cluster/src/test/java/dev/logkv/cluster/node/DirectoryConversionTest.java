@@ -124,6 +124,19 @@ class DirectoryConversionTest {
                 .hasMessageContaining("contains 'thesis.tex'");
     }
 
+    /** A joining node would delete the shards' directories. */
+    @Test
+    void foundAndJoin_backupRepositoryOfACluster_areRefused() throws IOException {
+        Path shard = Files.createDirectories(root.resolve("shards/0"));
+        Files.writeString(shard.resolve("head-000000000001"), "");
+
+        assertRefused(root, 0, "Restore every shard");
+        assertThatThrownBy(() -> DirectoryConversion.forJoining(root))
+                .hasMessageContaining("contains data");
+        assertThat(root.toFile().list()).containsExactly("shards");
+        assertThat(shard.toFile().list()).containsExactly("head-000000000001");
+    }
+
     @Test
     void join_freshMountPoint_marksItAndMayBeRepeated() throws IOException {
         Path node = root.resolve("mount");

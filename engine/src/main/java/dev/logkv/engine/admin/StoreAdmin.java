@@ -13,7 +13,6 @@ import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import dev.logkv.engine.version.FileNames;
 import dev.logkv.engine.version.NodeMarker;
-import dev.logkv.engine.version.OtherDatabase;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -320,38 +319,6 @@ public final class StoreAdmin {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /**
-     * Checks that a directory without a store does not have the restored shards or the backups of a
-     * cluster. A new store there would be served in place of their data.
-     *
-     * @throws LogKVException.Io if it has
-     */
-    public static void checkHasNoShards(FileSystem fileSystem, Path directory) throws IOException {
-        if (fileSystem.isDirectory(directory.resolve("shards.tmp-restore"))) {
-            throw new LogKVException.Io(
-                    "the restore into " + directory + " was interrupted; run it again", null);
-        }
-        Path shards = directory.resolve("shards");
-        for (String shard : fileSystem.subdirectories(shards)) {
-            if (fileSystem.isDirectory(shards.resolve(shard).resolve("store"))) {
-                throw new LogKVException.Io(
-                        "%s has the restored shards of a cluster, and is not a store. Create the cluster with 'logkv serve %s --cluster-init'"
-                                .formatted(directory, directory),
-                        null);
-            }
-            if (shard.equals("0")) {
-                try (Directory first = fileSystem.openDirectoryForReading(shards.resolve(shard))) {
-                    if (first.list().stream().anyMatch(OtherDatabase::isOfBackup)) {
-                        throw new LogKVException.Io(
-                                directory
-                                        + " is the backup repository of a cluster, not a store; use 'logkv restore'",
-                                null);
-                    }
-                }
-            }
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
+import dev.logkv.engine.admin.OtherDatabase;
 import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.compaction.TreeShape;
@@ -29,8 +30,6 @@ import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.FileNames;
 import dev.logkv.engine.version.Manifest;
-import dev.logkv.engine.version.ManifestFiles;
-import dev.logkv.engine.version.OtherDatabase;
 import dev.logkv.engine.version.StoredManifest;
 import dev.logkv.engine.write.Faults;
 import java.io.IOException;
@@ -207,11 +206,8 @@ public final class StoreOpener {
         Directory directory = environment.fileSystem().openDirectory(path);
         undo.directory = directory;
         // Check before locking, because RocksDB's lock file has the same name as ours.
-        List<String> names = directory.list();
-        if (names.stream().noneMatch(name -> ManifestFiles.number(name).isPresent())) {
-            StoreAdmin.checkHasNoShards(environment.fileSystem(), path);
-        }
-        Optional<String> other = OtherDatabase.describe(names);
+        Optional<String> other =
+                OtherDatabase.describe(environment.fileSystem(), path, directory.list());
         if (other.isPresent()) {
             throw new LogKVException.Io(
                     "cannot create a store in " + path + ": " + other.get(), null);

@@ -1,5 +1,6 @@
 package dev.logkv.engine.tool;
 
+import dev.logkv.engine.admin.OtherDatabase;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
@@ -7,7 +8,6 @@ import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.version.ManifestFiles;
 import dev.logkv.engine.version.NodeMarker;
-import dev.logkv.engine.version.OtherDatabase;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -77,9 +77,10 @@ public final class EngineTools {
         return new DiskFileSystem().writerOf(store);
     }
 
-    /** Returns advice if a directory's file names are those of another engine, or of backups. */
-    public static Optional<String> describeOtherDatabase(List<String> fileNames) {
-        return OtherDatabase.describe(fileNames);
+    /** Returns advice if a directory has another engine's files, backups or restored shards. */
+    public static Optional<String> describeOtherDatabase(Path directory, List<String> fileNames)
+            throws IOException {
+        return OtherDatabase.describe(new DiskFileSystem(), directory, fileNames);
     }
 
     /** Returns a message with the path, the cause and, where known, the remedy of a file error. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param store the store id in its header; without a header, the id of the store that it probably
  *     belongs to, or null
  */
-record NumberedFile(
+public record NumberedFile(
         String name,
         String storeName,
         long number,
@@ -37,7 +37,7 @@ record NumberedFile(
     private static final int HEADER_BYTES_MAX = 4096;
 
     /** Returns whether a name has the form of a store file's name, with any digits. */
-    static boolean isOfStore(String name) {
+    public static boolean isOfStore(String name) {
         return NAME.matcher(name).matches() || isUnreadable(name);
     }
 
