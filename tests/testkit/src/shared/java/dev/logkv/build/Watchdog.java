@@ -82,11 +82,35 @@ public final class Watchdog implements TestExecutionListener {
             out.println("Test timeout " + seen.description());
             out.println("The limit is -D" + PROPERTY + "=" + TIMEOUT_SECONDS);
             out.println(threadDump());
-        } catch (IOException e) {
+            for (ProcessHandle child : ProcessHandle.current().descendants().toList()) {
+                if (child.info().command().orElse("").endsWith("/java")) {
+                    out.println(threadDump(child));
+                }
+            }
+        } catch (IOException | InterruptedException e) {
             out.println("No thread dump: " + e);
         } finally {
             ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
             Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** A test that waits for a child JVM hangs for a reason that only the child's threads show. */
+    private static String threadDump(ProcessHandle child) throws IOException, InterruptedException {
+        Path file = Files.createTempFile("thread-dump", ".txt");
+        try {
+            String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            boolean hasEnded =
+                    new ProcessBuilder(jcmd, Long.toString(child.pid()), "Thread.print")
+                            .redirectErrorStream(true)
+                            .redirectOutput(file.toFile())
+                            .start()
+                            .waitFor(15, TimeUnit.SECONDS);
+            return hasEnded
+                    ? Files.readString(file)
+                    : "The JVM " + child.pid() + " does not answer";
+        } finally {
+            Files.delete(file);
         }
     }
 

@@ -24,15 +24,26 @@ class WatchdogTest {
                         Hanging.class,
                         List.of("-Dlogkv.test.timeoutSeconds=0"))) {
             assertThat(String.join("\n", child.limited(child::lines)))
-                    .contains("Test timeout", "WatchdogTest$Hanging.main");
+                    .contains(
+                            "Test timeout", "WatchdogTest$Hanging.main", "WatchdogTest$Child.main");
             assertThat(child.exitCode()).isEqualTo(1);
         }
     }
 
     static final class Hanging {
-        public static void main(String[] args) {
-            new Watchdog().testPlanExecutionStarted(null);
-            new Semaphore(0).acquireUninterruptibly();
+        public static void main(String[] args) throws IOException {
+            try (ChildJvm child = ChildJvm.start(Child.class, List.of())) {
+                System.out.println(child.line());
+                new Watchdog().testPlanExecutionStarted(null);
+                new Semaphore(0).acquireUninterruptibly();
+            }
+        }
+    }
+
+    static final class Child {
+        public static void main(String[] args) throws IOException {
+            System.out.println("started");
+            System.exit(System.in.read());
         }
     }
 }
