@@ -26,6 +26,16 @@ public final class OutOfMemory {
      */
     static void checkReserve() {
         if (reserve.get() == null) {
+            allocateReserve();
+        }
+    }
+
+    /**
+     * One thread at a time: the JVM does not queue allocations that wait for a full collection, so
+     * the retries of many tasks would starve the application's thread that is about to free memory.
+     */
+    private static synchronized void allocateReserve() {
+        if (reserve.get() == null) {
             reserve = new SoftReference<>(new byte[RESERVE_BYTES]);
         }
     }
