@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup;
 
+import static dev.logkv.engine.backup.BackupLog.log;
+
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
@@ -382,9 +384,5 @@ public final class BackgroundBackup implements ContinuousBackup {
                     "the backup to %s did not finish in time, and lacks the latest writes"
                             .formatted(places.site().text()));
         }
-    }
-
-    private static void log(Level level, String message) {
-        System.getLogger("dev.logkv").log(level, message);
     }
 }

@@ -72,14 +72,10 @@ final class PatientStorage extends ForwardingStorage {
                 }
                 if (warningMillis.getAndUpdate(due -> due <= now ? now + WARNING_MILLIS : due)
                         <= now) {
-                    System.getLogger("dev.logkv")
-                            .log(
-                                    System.Logger.Level.WARNING,
-                                    "%s is unavailable; trying again for up to %s minutes: %s"
-                                            .formatted(
-                                                    location(),
-                                                    PATIENCE_MINUTES,
-                                                    outage.getMessage()));
+                    BackupLog.log(
+                            System.Logger.Level.WARNING,
+                            "%s is unavailable; trying again for up to %s minutes: %s"
+                                    .formatted(location(), PATIENCE_MINUTES, outage.getMessage()));
                 }
                 scheduler.pause(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
             }

@@ -32,6 +32,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +155,36 @@ class ContinuousBackupTest {
                 assertThat(site.textAt(reader, during)).isEqualTo("during");
             }
             backup.finish();
+        }
+    }
+
+    @Test
+    void outage_withABrokenLogger_isReportedAndCaughtUp() {
+        Logger logger = Logger.getLogger("dev.logkv");
+        logger.setLevel(Level.ALL);
+        logger.setFilter(
+                ignored -> {
+                    throw new NoClassDefFoundError("as after a heap shortage");
+                });
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup =
+                    writer.unstarted(
+                            STORE, new Policy(Duration.ofDays(1), Duration.ofHours(1), 1 << 20));
+            site.run(backup, 1);
+            faults = () -> Fault.THROTTLED;
+            put(store, "during");
+            site.run(backup, 2);
+            assertThat(backup.status().problem().orElseThrow()).contains("THROTTLED");
+
+            faults = () -> Fault.NONE;
+            site.run(backup, 5);
+
+            assertThat(backup.status().problem()).isEmpty();
+            assertThat(site.newestText(reader)).isEqualTo("during");
+            backup.finish();
+        } finally {
+            logger.setLevel(Level.OFF);
+            logger.setFilter(null);
         }
     }
 
