@@ -10,12 +10,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
@@ -25,8 +29,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A member of a Raft group whose timeouts can change while it runs, and whose writes need fewer
- * thread switches. Internal to LogKV.
+ * A member of a Raft group whose timeouts can change while it runs, whose appends cannot collide,
+ * and whose writes need fewer thread switches. Internal to LogKV.
  *
  * <p>Ratis keeps the timeouts in final fields, but always reads them through {@link #properties}.
  * Only a class in its package can override that method, and the others here.
@@ -41,6 +45,9 @@ public final class LogKVDivision extends RaftServerImpl {
             implements DivisionProperties {}
 
     private static final ExecutorService CALLER = MoreExecutors.newDirectExecutorService();
+
+    /** Acquired before the group's monitor, which an append must not hold during a step-down. */
+    private final Object appending = new Object();
 
     private volatile DivisionProperties timeouts = super.properties();
 
@@ -115,6 +122,59 @@ public final class LogKVDivision extends RaftServerImpl {
     /** Returns the sender of the log to a follower, if this member leads. */
     public Optional<LogAppender> appender(RaftPeerId follower) {
         return getRole().getLeaderState().flatMap(leader -> leader.getLogAppender(follower));
+    }
+
+    /**
+     * Passes one request's entries to the log at a time. A leader's abandoned stream can still
+     * deliver requests beside its new one, and Ratis's log throws if two threads append. The lock
+     * is released without waiting for the fsync.
+     */
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
+            AppendEntriesRequestProto request) throws IOException {
+        try {
+            if (request.getEntriesCount() == 0) {
+                return super.appendEntriesAsync(request);
+            }
+            synchronized (appending) {
+                long configured = getRaftConf().getLogEntryIndex();
+                CompletableFuture<AppendEntriesReplyProto> reply =
+                        super.appendEntriesAsync(request);
+                if (getRaftConf().getLogEntryIndex() < configured) {
+                    restoreConfigurations(
+                            request.getEntriesList().getLast().getIndex() + 1, configured);
+                }
+                return reply;
+            }
+        } catch (IOException | RuntimeException | Error failure) {
+            renewElectionTimer();
+            throw failure;
+        }
+    }
+
+    /** After a late duplicate, Ratis forgets later configurations although the log keeps them. */
+    private synchronized void restoreConfigurations(long first, long last) throws IOException {
+        for (long index = first; index <= last; index++) {
+            LogEntryProto entry = getRaftLog().get(index); // null if the log was truncated
+            if (entry != null && entry.hasConfigurationEntry()) {
+                getState().setRaftConf(LogProtoUtils.toRaftConfiguration(entry));
+            }
+        }
+    }
+
+    /** Ratis counts an append that has thrown as running for ever, which stops the timer. */
+    private synchronized void renewElectionTimer() {
+        if (isRunning()
+                && getRole()
+                        .getFollowerState()
+                        .filter(timer -> timer.getOutstandingOp() > 0)
+                        .isPresent()) {
+            var _ = getRole().shutdownFollowerState();
+            getRole().startFollowerState(this, "a failed append");
+            if (!isRunning()) { // close does not take the monitor
+                var _ = getRole().shutdownFollowerState();
+            }
+        }
     }
 
     /**
