@@ -38,6 +38,8 @@ class FairnessTest {
     private static final String VALUE = "v".repeat(150_000);
     private static final String SET = request("SET", "k", VALUE);
     private static final String GET = request("GET", "k");
+    private static final String LARGEST = VALUE.repeat(8);
+    private static final String GET_LARGEST = request("KV.GET", "b", "k");
     private static final String OK = "+OK\r\n";
     private static final String REPLY = "$" + VALUE.length() + "\r\n" + VALUE + "\r\n";
 
@@ -167,6 +169,48 @@ class FairnessTest {
                     transactions.subList(i, i + 1),
                     OK + "+QUEUED\r\n".repeat(2) + "*2\r\n:" + (i + 1) + "\r\n" + REPLY);
         }
+    }
+
+    /** A socket takes small output at once, so a client is woken while a round is being sent. */
+    @Test
+    void largestReplies_behindASmallOneInTheirRound_closeNobody() {
+        List<Peer> readers = readersOfLargestValue(6);
+        Peer bystander = connect(1, "PING\r\n").getFirst();
+        bystander.readsAtOnce = true;
+        bystander.deliver();
+        readers.getFirst().read(Integer.MAX_VALUE);
+        run();
+
+        assertAllGetLargestValue(readers);
+    }
+
+    @Test
+    void largestReply_thatOvertakesAWokenClient_closesNobody() {
+        List<Peer> readers = new ArrayList<>(readersOfLargestValue(6));
+        readers.addAll(connect(1, GET_LARGEST));
+        readers.getLast().readsBytes = 0;
+        readers.getLast().deliver();
+        readers.getFirst().read(Integer.MAX_VALUE);
+        run();
+
+        assertAllGetLargestValue(readers);
+    }
+
+    /** Returns clients that read nothing yet. Three have their replies, and the others wait. */
+    private List<Peer> readersOfLargestValue(int count) {
+        connect(1, request("KV.PUT", "b", "k", LARGEST));
+        run();
+        List<Peer> readers = connect(count, GET_LARGEST);
+        readers.forEach(peer -> peer.readsBytes = 0);
+        run();
+        assertThat(readers).filteredOn(peer -> !peer.output.isEmpty()).hasSize(3);
+        return readers;
+    }
+
+    private void assertAllGetLargestValue(List<Peer> readers) {
+        readers.forEach(peer -> peer.readsBytes = Integer.MAX_VALUE);
+        run();
+        assertOutput(readers, "$" + LARGEST.length() + "\r\n" + LARGEST + "\r\n");
     }
 
     @Test
@@ -323,6 +367,7 @@ class FairnessTest {
         final StringBuilder output = new StringBuilder();
         final Client client = core.connect(this);
         int readsBytes = Integer.MAX_VALUE;
+        boolean readsAtOnce;
         boolean isClosed;
         private int unreadBytes;
         private boolean isReading = true;
@@ -357,6 +402,9 @@ class FairnessTest {
         public void write(byte[] bytes, int from, int count) {
             output.append(Text.of(Arrays.copyOfRange(bytes, from, from + count)));
             unreadBytes += count;
+            if (readsAtOnce) {
+                read(count);
+            }
         }
 
         @Override

@@ -77,6 +77,9 @@ public final class Outbox {
     /** The number of outputs that {@link #send} has dealt with. */
     private int sentCount;
 
+    /** What the replies have reserved in the {@link OutputQueue}. */
+    private long reservedBytes;
+
     private long messageBytes;
     private long messages;
     private @Nullable Dependence dependence;
@@ -311,6 +314,7 @@ public final class Outbox {
             }
         }
         unsent.forEach(LargeReply::cancel);
+        releaseRoom();
     }
 
     public void clear() {
@@ -328,6 +332,22 @@ public final class Outbox {
             client.unpin();
         }
         holders.clear();
+        releaseRoom();
+    }
+
+    private void reserveRoom(long bytes) {
+        if (bytes > Clients.SMALL_BYTES) {
+            reservedBytes += bytes;
+            clients.outputQueue().reserve(bytes);
+        }
+    }
+
+    private void releaseRoom() {
+        long bytes = reservedBytes;
+        if (bytes > 0) {
+            reservedBytes = 0;
+            clients.outputQueue().release(bytes);
+        }
     }
 
     private void hold(Client client) {
@@ -346,6 +366,8 @@ public final class Outbox {
     private void add(Client client, int from, int to, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
+        } else {
+            reserveRoom(to - from);
         }
         Branch branch = client.branch();
         if (branch != null) {
@@ -364,6 +386,7 @@ public final class Outbox {
     private void add(Client client, LargeReply reply, @Nullable Dependence basis) {
         unsent.add(reply);
         messageBytes += reply.bytes();
+        reserveRoom(reply.bytes());
         add(client, replies.position(), replies.position(), client.session().isMuted(), basis);
         if (!client.session().isMuted()) {
             outputs.add(new Large((Reply) outputs.removeLast(), reply));

@@ -29,27 +29,33 @@ public final class OutputQueue {
     /** Up to this much unread output, the largest reply still fits. */
     private final long scarceBytes;
 
+    private final long largestReplyBytes;
+
     private final SequencedSet<Client> waiting = new LinkedHashSet<>();
 
     /** How much the clients with large output must have read when the patience ends. */
     private final Map<Client, Long> dueBytes = new HashMap<>();
 
-    /** The client that was woken last. Its next reply has room, even if others come first. */
+    /** The client that was woken last. Others that come first leave room for its next reply. */
     private @Nullable Client woken;
+
+    /** The size of the replies that await a commit, without the small ones. */
+    private long reservedBytes;
 
     private int ticksLeft;
     private boolean hasWoken;
 
     OutputQueue(Clients clients, Limits limits) {
         this.clients = clients;
-        scarceBytes = limits.totalBytesMax() - limits.commandBytesMax();
+        largestReplyBytes = limits.commandBytesMax();
+        scarceBytes = limits.totalBytesMax() - largestReplyBytes;
     }
 
     /** Returns the size above which the reply to a request that runs now must postpone it. */
     public long replyBytesMax(Client client, Run request) {
         if (client.equals(woken)) {
             woken = null;
-        } else if (clients.outputBytes() > scarceBytes
+        } else if (!hasRoom()
                 && request.gather() == null
                 && !request.command().has(Flag.BLOCKING) // it would pop for a client that has left
                 && request.place() != Retry.Place.THREAD
@@ -68,9 +74,25 @@ public final class OutputQueue {
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }
 
+    /** Counts a reply that is not yet part of its client's output. */
+    void reserve(long bytes) {
+        reservedBytes += bytes;
+    }
+
+    /** Ends the reservation of replies that have been sent or dropped. */
+    void release(long bytes) {
+        reservedBytes -= bytes;
+        resume();
+    }
+
+    private boolean hasRoom() {
+        long promisedBytes = woken == null ? 0 : largestReplyBytes;
+        return clients.outputBytes() + reservedBytes + promisedBytes <= scarceBytes;
+    }
+
     /** Wakes the first client if there is room. Sending its reply wakes the next. */
     void resume() {
-        if (!waiting.isEmpty() && woken == null && clients.outputBytes() <= scarceBytes) {
+        if (!waiting.isEmpty() && woken == null && hasRoom()) {
             Client first = waiting.getFirst();
             woken = first;
             hasWoken = true;
