@@ -138,13 +138,14 @@ public final class LogKVDivision extends RaftServerImpl {
             }
             synchronized (appending) {
                 long configured = getRaftConf().getLogEntryIndex();
-                CompletableFuture<AppendEntriesReplyProto> reply =
-                        super.appendEntriesAsync(request);
-                if (getRaftConf().getLogEntryIndex() < configured) {
-                    restoreConfigurations(
-                            request.getEntriesList().getLast().getIndex() + 1, configured);
+                try {
+                    return super.appendEntriesAsync(request);
+                } finally {
+                    if (getRaftConf().getLogEntryIndex() < configured) {
+                        restoreConfigurations(
+                                request.getEntriesList().getLast().getIndex() + 1, configured);
+                    }
                 }
-                return reply;
             }
         } catch (IOException | RuntimeException | Error failure) {
             renewElectionTimer();
