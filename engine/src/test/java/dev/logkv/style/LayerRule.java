@@ -24,7 +24,8 @@ final class LayerRule {
     private static final List<Set<String>> LAYERS =
             List.of(
                     Set.of(API),
-                    Set.of("fs", "codec", "task", "measure"),
+                    Set.of("fs", "codec", "task"),
+                    Set.of("measure"),
                     Set.of("typed", "cache"),
                     Set.of("entry", "index"),
                     Set.of("log", "memtable", "table"),

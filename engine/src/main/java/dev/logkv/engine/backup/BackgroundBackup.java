@@ -1,12 +1,11 @@
 package dev.logkv.engine.backup;
 
-import static dev.logkv.engine.backup.BackupLog.log;
-
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.SystemLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -156,7 +155,8 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
             if (problem != null && !current.isBackupOwed()) {
                 problem = null;
-                log(Level.INFO, "the backup to " + places.site().text() + " works again");
+                SystemLog.logNow(
+                        Level.INFO, "the backup to " + places.site().text() + " works again");
             }
             return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
         } catch (CancellationException closed) {
@@ -236,7 +236,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                     });
         } finally {
             for (String warning; (warning = current.warnings().poll()) != null; ) {
-                log(Level.WARNING, warning);
+                SystemLog.logNow(Level.WARNING, warning);
             }
         }
         if (current.lacksObjects()) {
@@ -281,7 +281,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     policy.interval().toMillis()));
             if (caughtUp != null) {
                 begun.fork(caughtUp);
-                log(
+                SystemLog.logNow(
                         Level.INFO,
                         "this node backs up to %s from now on, and uploads the files that are not there"
                                 .formatted(places.site().text()));
@@ -320,7 +320,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                         && stopping.isDone()
                         && cause instanceof LogKVException.Locked;
         if (!text.equals(problem) && !isHandover) {
-            log(Level.WARNING, text);
+            SystemLog.logNow(Level.WARNING, text);
         }
         problem = text;
         unreported = null;
@@ -379,7 +379,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         stopping.complete(true);
         if (!isAbandoned && !scheduler.await(stopped, CLOSE_MILLIS)) {
             isAbandoned = true;
-            log(
+            SystemLog.logNow(
                     Level.WARNING,
                     "the backup to %s did not finish in time, and lacks the latest writes"
                             .formatted(places.site().text()));

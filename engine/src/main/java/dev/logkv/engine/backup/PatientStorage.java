@@ -2,6 +2,7 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.BackupStorage;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.SystemLog;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +73,7 @@ final class PatientStorage extends ForwardingStorage {
                 }
                 if (warningMillis.getAndUpdate(due -> due <= now ? now + WARNING_MILLIS : due)
                         <= now) {
-                    BackupLog.log(
+                    SystemLog.logNow(
                             System.Logger.Level.WARNING,
                             "%s is unavailable; trying again for up to %s minutes: %s"
                                     .formatted(location(), PATIENCE_MINUTES, outage.getMessage()));

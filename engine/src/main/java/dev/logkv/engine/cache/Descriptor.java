@@ -5,6 +5,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.PositionalReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,9 @@ final class Descriptor {
                 return false;
             }
             reader = directory.openReader(name, isDirect);
-            boolean isKept = keep(reader);
+            boolean isKept = false;
             try {
+                isKept = keep(reader);
                 return reader.read(offset, target);
             } finally {
                 if (!isKept) {
@@ -57,7 +59,7 @@ final class Descriptor {
     }
 
     private synchronized boolean keep(PositionalReader reader) {
-        if (isClosed || kept != null || !Share.FREE.tryAcquire()) {
+        if (isClosed || kept != null || !Share.free().tryAcquire()) {
             return false;
         }
         kept = reader;
@@ -72,12 +74,15 @@ final class Descriptor {
             kept = null;
         }
         if (reader != null) {
-            Share.FREE.release();
+            Share.free().release();
             reader.close();
         }
     }
 
-    /** A lazy holder: the management beans take milliseconds to load. */
+    /**
+     * Computed on first use, because the management beans take milliseconds to load. A static
+     * initializer would not be repeated after a heap shortage.
+     */
     private static final class Share {
         private static final int DESCRIPTORS_MIN = 64;
         private static final int DESCRIPTORS_MAX = 8192;
@@ -85,13 +90,20 @@ final class Descriptor {
         /** The share grows above the minimum only with a limit that leaves this many to sockets. */
         private static final int LEFT_TO_OTHERS = 16_384;
 
-        static final Semaphore FREE = new Semaphore(size());
+        private static @Nullable Semaphore free;
+
+        static synchronized Semaphore free() {
+            if (free == null) {
+                free = new Semaphore(size());
+            }
+            return free;
+        }
 
         private static int size() {
             Object system;
             try {
                 system = ManagementFactory.getOperatingSystemMXBean();
-            } catch (NoClassDefFoundError e) {
+            } catch (LinkageError | ServiceConfigurationError e) {
                 return 0; // a heap shortage has broken the initialization of the management beans
             }
             if (!(system instanceof UnixOperatingSystemMXBean unix)) {

@@ -26,9 +26,9 @@ public final class PieceSums {
     /**
      * Arrays for {@link #matches}, striped by thread; a new one would be outside the CPU cache.
      * They are not locked. If two threads use one at once, a sum mismatches, and that thread makes
-     * its own copy.
+     * its own copy. Each is allocated on first use, where a heap shortage does no lasting harm.
      */
-    private static final byte[][] SCRATCH = new byte[64][CHUNK_BYTES];
+    private static final byte[] @Nullable [] SCRATCH = new byte[64][];
 
     private final MemorySegment bytes;
     private final long from;
@@ -89,7 +89,12 @@ public final class PieceSums {
         if (1 << pieceBits > CHUNK_BYTES) {
             return start >= Math.min(end, to) || copy(start, end) != null;
         }
-        byte[] scratch = SCRATCH[(int) Thread.currentThread().threadId() & (SCRATCH.length - 1)];
+        int stripe = (int) Thread.currentThread().threadId() & (SCRATCH.length - 1);
+        byte[] scratch = SCRATCH[stripe];
+        if (scratch == null) {
+            scratch = new byte[CHUNK_BYTES];
+            SCRATCH[stripe] = scratch;
+        }
         for (long at = start; at < Math.min(end, to); at = endOfChunk(at)) {
             long stop = Math.min(end, endOfChunk(at));
             if (!copyAndCompare(startOf(at), endOf(stop - 1), scratch) && copy(at, stop) == null) {

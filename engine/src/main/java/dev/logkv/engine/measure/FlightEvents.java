@@ -18,22 +18,26 @@ import jdk.jfr.Threshold;
 final class FlightEvents implements Recorder {
 
     // Probes for {@code isEnabled}, so that no event is allocated while its type is disabled.
+    // Creating them also initializes each event class, where Recorder handles a failure.
+    private static final Flush FLUSH = new Flush("");
+    private static final Merge MERGE = new Merge("", "");
+    private static final Sync SYNC = new Sync("", "");
     private static final Stall STALL = new Stall("", "");
     private static final Read READ = new Read("", "");
 
     @Override
     public Recorded flush(String store) {
-        return begun(new Flush(store));
+        return FLUSH.isEnabled() ? begun(new Flush(store)) : Recorded.NONE;
     }
 
     @Override
     public Recorded compaction(String store, String plan) {
-        return begun(new Merge(store, plan));
+        return MERGE.isEnabled() ? begun(new Merge(store, plan)) : Recorded.NONE;
     }
 
     @Override
     public Recorded sync(String store, String cause) {
-        return begun(new Sync(store, cause));
+        return SYNC.isEnabled() ? begun(new Sync(store, cause)) : Recorded.NONE;
     }
 
     @Override
@@ -47,9 +51,6 @@ final class FlightEvents implements Recorder {
     }
 
     private static Recorded begun(StoreEvent event) {
-        if (!event.isEnabled()) {
-            return Recorded.NONE;
-        }
         event.begin();
         return event;
     }

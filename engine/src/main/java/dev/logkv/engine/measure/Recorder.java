@@ -1,6 +1,8 @@
 package dev.logkv.engine.measure;
 
+import dev.logkv.engine.task.SystemLog;
 import jdk.jfr.FlightRecorder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A factory for JDK Flight Recorder (JFR) events that keeps the module {@code jdk.jfr} optional.
@@ -14,7 +16,7 @@ interface Recorder {
 
     /** Returns the JFR recorder if JFR is available and initialized, otherwise {@link #NONE}. */
     static Recorder present() {
-        return Presence.IS_IN_JVM && FlightRecorder.isInitialized() ? Loaded.EVENTS : NONE;
+        return Presence.IS_IN_JVM && FlightRecorder.isInitialized() ? Loaded.events() : NONE;
     }
 
     default Recorded flush(String store) {
@@ -60,8 +62,28 @@ interface Recorder {
      */
     final class Loaded {
 
-        private static final Recorder EVENTS = new FlightEvents();
+        private static volatile @Nullable Recorder events;
 
         private Loaded() {}
+
+        private static Recorder events() {
+            Recorder loaded = events;
+            return loaded == null ? load() : loaded;
+        }
+
+        /** A heap shortage can break the event classes. The store then works without them. */
+        private static synchronized Recorder load() {
+            if (events == null) {
+                try {
+                    events = new FlightEvents();
+                } catch (LinkageError e) {
+                    events = NONE;
+                    SystemLog.logNow(
+                            System.Logger.Level.WARNING,
+                            "LogKV records no Flight Recorder events until the JVM restarts: " + e);
+                }
+            }
+            return events;
+        }
     }
 }

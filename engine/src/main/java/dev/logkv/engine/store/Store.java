@@ -72,6 +72,7 @@ final class Store extends StoreBucket implements LogKV {
         this.transactions = new Transactions(parts);
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
+        StaticInitializers.run(reader == null && catalog.find(TypedBuckets.TYPES) != null);
         this.closer = new StoreCloser(parts, reader, feeds::close); // last: it must be closed
     }
 

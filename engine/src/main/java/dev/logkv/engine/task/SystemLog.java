@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * user code, which may block or wait for a class that is opening the store. So it is called on its
  * own thread, separate from that of the event listener, which may never return. Thread-safe.
  */
-final class SystemLog {
+public final class SystemLog {
 
     private static final String LOGGER = "dev.logkv";
 
@@ -35,6 +35,20 @@ final class SystemLog {
             lines.send(new Line(level, message, cause));
         } catch (OutOfMemoryError e) {
             // No memory is left to log with. Reporting a fault must not cause another.
+        }
+    }
+
+    /**
+     * Logs on the calling thread, for work that belongs to no open store and must continue even if
+     * the logger is broken. An {@link OutOfMemoryError} is left to the caller's retry.
+     */
+    public static void logNow(Level level, String message) {
+        try {
+            System.getLogger(LOGGER).log(level, message);
+        } catch (OutOfMemoryError e) {
+            throw e;
+        } catch (RuntimeException | Error broken) {
+            // A logger whose classes failed to initialize during a shortage stays broken.
         }
     }
 

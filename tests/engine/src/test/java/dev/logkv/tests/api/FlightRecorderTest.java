@@ -7,8 +7,12 @@ import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -22,6 +26,34 @@ class FlightRecorderTest {
     private static final String PREFIX = "dev.logkv.";
 
     @TempDir private Path temp;
+
+    /** An initializer that has run out of memory leaves its class in this state. */
+    @Test
+    void store_withAnUnusableEventClass_keepsWorking(@TempDir Path store) throws Exception {
+        FlightRecorder.getFlightRecorder();
+        var refusals = new AtomicInteger();
+        URL[] engine = {LogKV.class.getProtectionDomain().getCodeSource().getLocation()};
+        var loader = // not closed: the engine's threads may still load classes
+                new URLClassLoader(engine, ClassLoader.getPlatformClassLoader()) {
+                    @Override
+                    protected Class<?> findClass(String name) throws ClassNotFoundException {
+                        if (name.endsWith("FlightEvents$Flush")) {
+                            refusals.incrementAndGet();
+                            throw new NoClassDefFoundError("Could not initialize class " + name);
+                        }
+                        return super.findClass(name);
+                    }
+                };
+        Class<?> api = loader.loadClass(LogKV.class.getName());
+        byte[] bytes = {1};
+
+        try (var db = (AutoCloseable) api.getMethod("open", Path.class).invoke(null, store)) {
+            api.getMethod("put", byte[].class, byte[].class).invoke(db, bytes, bytes);
+            api.getMethod("compact").invoke(db);
+            assertThat(api.getMethod("get", byte[].class).invoke(db, bytes)).isEqualTo(bytes);
+        }
+        assertThat(refusals).hasPositiveValue();
+    }
 
     @Test
     void recording_withoutThresholds_hasWhatTheStoreHasDone() throws IOException {

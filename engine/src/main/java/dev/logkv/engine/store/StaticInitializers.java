@@ -1,0 +1,46 @@
+package dev.logkv.engine.store;
+
+import java.util.List;
+
+/**
+ * Runs the larger static initializers when a store is opened. The JVM never repeats one that has
+ * run out of memory, so they must not be left to a read or a flush during a heap shortage. {@code
+ * StaticInitializersTest} finds those that are missing here.
+ */
+final class StaticInitializers {
+
+    /** Names, because some of these classes are package-private. */
+    private static final List<String> CLASSES =
+            List.of(
+                    "dev.logkv.ProgressListener",
+                    "dev.logkv.engine.entry.RangeDeletions",
+                    "dev.logkv.engine.fs.DirectReader",
+                    "dev.logkv.engine.fs.DiskReader",
+                    "dev.logkv.engine.log.MappedStores",
+                    "dev.logkv.engine.table.DeletionsSection",
+                    "dev.logkv.engine.table.ScratchArrays",
+                    "dev.logkv.engine.version.NumberedFile",
+                    "dev.logkv.engine.version.Run",
+                    "dev.logkv.engine.version.VersionBuilder");
+
+    private StaticInitializers() {}
+
+    /**
+     * @param writesBesideTypes whether the store is writable and has a typed bucket, in which case
+     *     the first write to any bucket reads the list of indexes
+     */
+    static void run(boolean writesBesideTypes) {
+        CLASSES.forEach(StaticInitializers::initialize);
+        if (writesBesideTypes) {
+            initialize("dev.logkv.engine.index.Rows");
+        }
+    }
+
+    private static void initialize(String name) {
+        try {
+            Class.forName(name);
+        } catch (ClassNotFoundException ignored) {
+            // A shrinker has removed or renamed it.
+        }
+    }
+}
