@@ -173,7 +173,7 @@ class FairnessTest {
 
     /** A socket takes small output at once, so a client is woken while a round is being sent. */
     @Test
-    void largestReplies_behindASmallOneInTheirRound_closeNobody() {
+    void largestReplies_behindASmallOneInTheirRound_closeNoClient() {
         List<Peer> readers = readersOfLargestValue(6);
         Peer bystander = connect(1, "PING\r\n").getFirst();
         bystander.readsAtOnce = true;
@@ -185,7 +185,7 @@ class FairnessTest {
     }
 
     @Test
-    void largestReply_thatOvertakesAWokenClient_closesNobody() {
+    void largestReply_thatOvertakesAWokenClient_closesNoClient() {
         List<Peer> readers = new ArrayList<>(readersOfLargestValue(6));
         readers.addAll(connect(1, GET_LARGEST));
         readers.getLast().readsBytes = 0;
@@ -194,6 +194,16 @@ class FairnessTest {
         run();
 
         assertAllGetLargestValue(readers);
+    }
+
+    @Test
+    void wokenClient_thatHasLeft_holdsNoRoom() {
+        List<Peer> readers = readersOfLargestValue(4);
+        readers.getFirst().read(Integer.MAX_VALUE);
+        readers.getLast().abort();
+        Peer next = connect(1, GET_LARGEST).getFirst();
+
+        assertAllGetLargestValue(List.of(next));
     }
 
     /** Returns clients that read nothing yet. Three have their replies, and the others wait. */

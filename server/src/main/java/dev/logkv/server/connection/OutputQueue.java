@@ -86,7 +86,7 @@ public final class OutputQueue {
     }
 
     private boolean hasRoom() {
-        long promisedBytes = woken == null ? 0 : largestReplyBytes;
+        long promisedBytes = woken == null || woken.hasEnded() ? 0 : largestReplyBytes;
         return clients.outputBytes() + reservedBytes + promisedBytes <= scarceBytes;
     }
 
@@ -94,7 +94,7 @@ public final class OutputQueue {
     void resume() {
         if (!waiting.isEmpty() && woken == null && hasRoom()) {
             Client first = waiting.getFirst();
-            woken = first;
+            woken = first.hasBacklog() ? null : first; // with a backlog, it does not run yet
             hasWoken = true;
             first.endWait();
             first.wake();
