@@ -78,12 +78,18 @@ interface Recorder {
                     events = new FlightEvents();
                 } catch (LinkageError e) {
                     events = NONE;
-                    SystemLog.logNow(
-                            System.Logger.Level.WARNING,
-                            "LogKV records no Flight Recorder events until the JVM restarts: " + e);
+                    warn("LogKV records no Flight Recorder events until the JVM restarts: " + e);
                 }
             }
             return events;
+        }
+
+        /** The caller may hold the write lock, and the logger is user code. */
+        private static void warn(String message) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("logkv-log")
+                    .start(() -> SystemLog.logNow(System.Logger.Level.WARNING, message));
         }
     }
 }

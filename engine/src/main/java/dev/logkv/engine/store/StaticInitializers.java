@@ -26,12 +26,12 @@ final class StaticInitializers {
     private StaticInitializers() {}
 
     /**
-     * @param writesBesideTypes whether the store is writable and has a typed bucket, in which case
-     *     the first write to any bucket reads the list of indexes
+     * @param needsIndexRows whether the store is writable and has a typed bucket, in which case the
+     *     first write to any bucket reads the list of indexes
      */
-    static void run(boolean writesBesideTypes) {
+    static void run(boolean needsIndexRows) {
         CLASSES.forEach(StaticInitializers::initialize);
-        if (writesBesideTypes) {
+        if (needsIndexRows) {
             initialize("dev.logkv.engine.index.Rows");
         }
     }
