@@ -17,6 +17,7 @@ final class StaticInitializers {
                     "dev.logkv.engine.fs.DirectReader",
                     "dev.logkv.engine.fs.DiskReader",
                     "dev.logkv.engine.log.MappedStores",
+                    "dev.logkv.engine.log.recovery.LogSink",
                     "dev.logkv.engine.table.DeletionsSection",
                     "dev.logkv.engine.table.ScratchArrays",
                     "dev.logkv.engine.version.NumberedFile",
