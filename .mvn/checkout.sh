@@ -7,6 +7,7 @@ program=javac
 output=target/launcher # each module's build directory
 state=$root/cli/target
 server_cache=$state/launcher-serve.aot
+node_cache=$state/launcher-serve-node.aot
 
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
 # The module path and the sources to watch are derived from these lists. lz4 is for compressed tables, and
@@ -58,7 +59,7 @@ up_to_date() {
 
 # Deletes the old jars instead of overwriting them: a running JVM may still have them open.
 discard_jars() {
-    rm -rf "$core_stamp" "$all_stamp" "$lib" "$cache" "$cache_to_get" "$server_cache"
+    rm -rf "$core_stamp" "$all_stamp" "$lib" "$cache" "$cache_to_get" "$server_cache" "$node_cache"
     for jar in $all_jars; do
         rm -f "$root/$jar"
     done

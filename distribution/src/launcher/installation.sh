@@ -7,6 +7,7 @@ program=java
 own_jars=
 lib=$root/lib
 server_cache=$parts/serve.aot
+node_cache=$parts/serve-node.aot
 
 case ${XDG_CACHE_HOME:-} in
 /*) state=$XDG_CACHE_HOME/logkv/${project.version} ;;

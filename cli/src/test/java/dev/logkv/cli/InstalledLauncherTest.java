@@ -139,15 +139,22 @@ class InstalledLauncherTest {
     }
 
     @Test
-    void serve_usesTheCache_thatWasMadeOnRequest() throws Exception {
+    void serve_usesTheCacheForItsRole_thatWasMadeOnRequest() throws Exception {
         Path cache = installation.resolve("launcher/serve.aot");
+        Path ofNodes = cache.resolveSibling("serve-node.aot");
+        Path member = Files.createDirectories(home.resolve("member/node")).getParent();
+        Files.createFile(member.resolve("node/identity"));
 
-        assertThat(run(launcher, "serve", "--make-cache")).containsExactly("logkv: wrote " + cache);
+        assertThat(run(launcher, "serve", "--make-cache"))
+                .containsExactly("logkv: wrote " + cache, "logkv: wrote " + ofNodes);
 
         assertThat(files(cache.getParent()))
                 .containsOnlyOnce("serve.aot")
-                .noneMatch(name -> name.startsWith("serve.aot."));
+                .noneMatch(name -> name.contains(".aot."));
         assertThat(run(launcher, "serve", "data")).contains("-XX:AOTCache=" + cache);
+        assertThat(run(launcher, "serve", "data", "--join=a:1"))
+                .contains("-XX:AOTCache=" + ofNodes);
+        assertThat(run(launcher, "serve", member.toString())).contains("-XX:AOTCache=" + ofNodes);
         assertThat(run(launcher, "cluster")).contains("-Xshare:auto");
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.HomeBackend;
 import dev.logkv.server.lane.LocalBackend;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
@@ -364,6 +365,11 @@ public final class LogKVServer implements AutoCloseable {
     /** Returns whether this is a node that knows that it was removed from its cluster. */
     public boolean isRemoved() {
         return cluster != null && cluster.topology().member(cluster.topology().self()) == null;
+    }
+
+    /** Returns {@code total_net_input_bytes} of {@code INFO}, without running a command. */
+    public long receivedBytes() {
+        return core.node().statistics().get(Statistics.Counter.TOTAL_NET_INPUT_BYTES);
     }
 
     /** Returns the address of the HTTP port, if there is one. */

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Makes loggers that print warnings and errors on standard error, each on one line. */
 public final class OneLineLoggers extends System.LoggerFinder {
 
+    private static final ThreadLocal<@Nullable Boolean> IS_THREAD_MUTED =
+            new InheritableThreadLocal<>();
+
     private static volatile boolean isServer;
     private static volatile boolean isMuted;
     private static volatile Level ownLevel = Level.WARNING;
@@ -41,9 +44,17 @@ public final class OneLineLoggers extends System.LoggerFinder {
         isMuted = muted;
     }
 
+    /**
+     * Sets whether the messages of the calling thread are dropped. The threads that it creates
+     * inherit the setting, except for the engine's.
+     */
+    public static void setThreadMuted(boolean muted) {
+        IS_THREAD_MUTED.set(muted);
+    }
+
     /** Prints a message, followed by its exception unless it already contains that one's text. */
     public static void print(Level level, @Nullable String message, @Nullable Throwable thrown) {
-        if (isMuted) {
+        if (isMuted || Objects.equals(IS_THREAD_MUTED.get(), true)) {
             return;
         }
         String text = String.valueOf(message);

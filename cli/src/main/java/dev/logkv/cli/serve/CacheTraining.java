@@ -15,10 +15,14 @@ import java.util.Queue;
 import java.util.UUID;
 
 /**
- * Runs the code that the servers' AOT cache should have, while the launcher has the JVM record it:
- * that of a standalone server, and that of two nodes between which a shard changes its leader.
+ * Runs the code that an AOT cache should have, while the launcher has the JVM record it. One cache
+ * has the code of a standalone server. The other adds that of two nodes between which a shard
+ * changes its leader.
  */
 final class CacheTraining {
+    /** The system property with which the launcher asks for the cache of nodes. */
+    private static final String FOR_NODES = "logkv.cache.forNodes";
+
     private static final Duration STEP_TIME_MAX = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -26,9 +30,22 @@ final class CacheTraining {
 
     static void run() throws IOException, InterruptedException {
         OneLineLoggers.setMuted(true);
+        try {
+            boolean isForNodes = Boolean.getBoolean(FOR_NODES);
+            new WarmUp(ServerOptions.builder())
+                    .runInScratchDirectory(
+                            isForNodes ? WarmUp::rehearseRaft : _ -> {}, () -> false);
+            if (isForNodes) {
+                runNodes();
+            }
+        } finally {
+            OneLineLoggers.setMuted(false);
+        }
+    }
+
+    private static void runNodes() throws IOException, InterruptedException {
         try (TemporaryPath first = TemporaryPath.directory(WarmUp.PREFIX);
                 TemporaryPath second = TemporaryPath.directory(WarmUp.PREFIX)) {
-            new WarmUp(ServerOptions.builder()).runInScratchDirectory(true);
             InetAddress host = InetAddress.getLoopbackAddress();
             Queue<Integer> ports = FreePorts.find(host, 4);
             String password = UUID.randomUUID().toString();
@@ -41,8 +58,6 @@ final class CacheTraining {
                     handOver(founder, successor);
                 }
             }
-        } finally {
-            OneLineLoggers.setMuted(false);
         }
     }
 

@@ -77,7 +77,7 @@ public final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--make-cache",
             description =
-                    "Write a cache of the server's classes into the installation, with which later servers start faster, and exit. Give no other option.")
+                    "Write caches of the server's classes into the installation, with which later servers start faster, and exit. Give no other option.")
     private boolean makesCache;
 
     @Option(

@@ -92,7 +92,7 @@ enum ServeOption {
             "Threads that run the commands of a node's shards in parallel, which helps with slow scripts and commands. Default: 0, for none."),
     WARM_UP(
             toggle().with(option -> option.negatable(true)),
-            "Before serving, run requests on a scratch store in the temporary directory for up to three seconds, so that the JIT has compiled the code before the first clients connect. Default: yes."),
+            "Run requests on a scratch store in the temporary directory for up to three seconds, so that the JIT compiles their code. A standalone server serves meanwhile, and ends this under load. Default: yes."),
     NOTIFY_KEYSPACE_EVENTS(
             text("CLASSES").sets(() -> ServerOptions.Builder::notifyKeyspaceEvents),
             "Publish keyspace events of these classes, as in Redis; Spring Session needs Egx. Default: none."),

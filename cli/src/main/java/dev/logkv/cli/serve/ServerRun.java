@@ -136,9 +136,6 @@ final class ServerRun {
                         .run(run.scratchOptions().scripts(given.has(SCRIPTS)), context.streams())) {
             RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
         }
-        if (given.orElse(WARM_UP, true)) {
-            ServerLog.info(WarmUp.run(run.scratchOptions(), isNode));
-        }
         if (isNode) {
             run.serveNode();
         } else {
@@ -170,16 +167,27 @@ final class ServerRun {
         try (Stores.Session session =
                         store.open(
                                 given.get(COMPRESSION, CompressionArgument.class).applyTo(stores));
-                LogKVServer server = start(session.db(), settings.options())) {
-            stop.onSignal(() -> close(server));
+                LogKVServer server = start(session.db(), settings.options());
+                var warmUp = new WarmUp(scratchOptions())) {
+            stop.onSignal(
+                    () -> {
+                        warmUp.stop();
+                        close(server);
+                    });
             reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
             reportBuckets(session.db());
             reportReady(server);
+            if (given.orElse(WARM_UP, true)) {
+                var _ = warmUp.startBeside(server::receivedBytes);
+            }
             server.awaitClose();
         }
     }
 
     private void serveNode() {
+        if (given.orElse(WARM_UP, true)) {
+            ServerLog.info(new WarmUp(scratchOptions()).runForNode());
+        }
         CountDownLatch stopping = limitStop();
         try (LogKVServer server =
                 store.whenClosed(() -> LogKVServer.start(store.directory(), settings.options()))) {

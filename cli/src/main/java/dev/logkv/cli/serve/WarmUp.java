@@ -1,6 +1,8 @@
 package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.Resources;
 import dev.logkv.cli.command.TemporaryPath;
 import dev.logkv.cli.console.OneLineLoggers;
 import dev.logkv.server.LogKVServer;
@@ -14,25 +16,43 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * Runs requests on a scratch server before the real one starts, so that the JVM has loaded and
- * compiled their code when the first client arrives. A node does the same, although it may start as
- * a follower, and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
+ * Runs requests on a scratch server, so that the JVM compiles their code before a load arrives. A
+ * standalone server warms up while it already serves its clients. A node warms up before it starts,
+ * and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
  *
- * <p>It listens on a free loopback port, with a random password, and keeps its data in a temporary
- * directory. It shares nothing but the process with the real server.
+ * <p>The scratch server listens on a free loopback port, with a random password, and keeps its data
+ * in a temporary directory. It shares nothing but the process with the real server. The warm-up is
+ * optional, so it runs on daemon threads, and every wait for them has a limit.
  */
-final class WarmUp {
+final class WarmUp implements AutoCloseable {
     /** The start of a scratch directory's name. */
     static final String PREFIX = "logkv-warm-up";
 
-    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
-    private static final Duration TIME_MAX = Duration.ofSeconds(3);
+    /**
+     * The real server's input that ends a warm-up: about a thousand small requests. A load sends
+     * that at once, and then warms the server up itself. Health checks and a trickle do not.
+     */
+    static final long TRAFFIC_BYTES = 32 << 10;
 
-    /** The part of that time that is left for closing the scratch server. */
-    private static final Duration CLOSING_TIME = Duration.ofMillis(300);
+    /** Clients that were waiting for the server get this long to show whether they bring a load. */
+    private static final Duration DELAY = Duration.ofMillis(300);
+
+    private static final Duration REQUESTS_TIME_MAX = Duration.ofMillis(2700);
+
+    /** How long the start of a node waits for its warm-up, which usually takes three seconds. */
+    private static final Duration START_WAIT_MAX = Duration.ofSeconds(10);
+
+    /** How long a stop waits until the scratch server is closed. */
+    private static final Duration STOP_WAIT_MAX = Duration.ofSeconds(2);
+
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
     /** This many exchanges take the request path through the optimizing compiler. */
     private static final int EXCHANGES = 60_000;
@@ -40,29 +60,96 @@ final class WarmUp {
     /** Small, so that flushes and compactions run too. */
     private static final long SEGMENT_BYTES = 1 << 20;
 
-    private static final long MEMORY_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory());
+    /** Small, so that the scratch server fits beside the real one in the smallest container. */
+    private static final long MEMORY_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory());
+
+    private static final Executor THREADS =
+            task -> Thread.ofPlatform().daemon().name("logkv-warm-up").start(task);
 
     private final ServerOptions.Builder template;
-    private final long endNanos = System.nanoTime() + TIME_MAX.minus(CLOSING_TIME).toNanos();
+    private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
+    private volatile CompletableFuture<?> ended = CompletableFuture.completedFuture(true);
 
-    /** Whether a signal ends the process. */
-    private volatile boolean isStopping;
-
+    /**
+     * Prepares a warm-up.
+     *
+     * @param template has the real server's options that choose code, such as its compression
+     */
     WarmUp(ServerOptions.Builder template) {
         this.template = template;
     }
 
     /**
-     * Warms the process up, and returns a line for the log. A failure only ends the warm-up.
+     * Starts to warm up beside a standalone server, and returns at once.
      *
-     * @param template has the real server's options that choose code, such as its compression
+     * @param receivedBytes the real server's input so far
+     * @return completes when the warm-up has ended
      */
-    static String run(ServerOptions.Builder template, boolean isNode) {
-        long startNanos = System.nanoTime();
-        var warmUp = new WarmUp(template);
+    CompletableFuture<?> startBeside(LongSupplier receivedBytes) {
+        BooleanSupplier isNeedless =
+                () -> stopRequest.isDone() || receivedBytes.getAsLong() >= TRAFFIC_BYTES;
+        Runnable work =
+                () -> {
+                    await(stopRequest, DELAY);
+                    if (!isNeedless.getAsBoolean()) {
+                        OneLineLoggers.setThreadMuted(true);
+                        String outcome = attempt(_ -> {}, isNeedless);
+                        OneLineLoggers.setThreadMuted(false);
+                        ServerLog.info(outcome);
+                    }
+                };
+        ended = CompletableFuture.runAsync(work, THREADS);
+        return ended;
+    }
+
+    /** Warms up for a node, and returns a line for the log. */
+    String runForNode() {
+        return runBefore(WarmUp::rehearseRaft, START_WAIT_MAX);
+    }
+
+    /**
+     * Warms up while the process serves nothing, and returns a line for the log. It mutes all
+     * threads, because the real node inherits some of Ratis's.
+     *
+     * @param rehearsal runs beside the requests, in the scratch directory
+     * @param waitMax after this time, the warm-up is abandoned
+     */
+    String runBefore(Consumer<Path> rehearsal, Duration waitMax) {
         OneLineLoggers.setMuted(true);
         try {
-            long requests = warmUp.runInScratchDirectory(isNode);
+            CompletableFuture<String> outcome =
+                    CompletableFuture.supplyAsync(
+                            () -> attempt(rehearsal, stopRequest::isDone), THREADS);
+            ended = outcome;
+            return outcome.copy()
+                    .completeOnTimeout(
+                            "the warm-up takes too long, so the node starts without waiting for it",
+                            waitMax.toMillis(),
+                            TimeUnit.MILLISECONDS)
+                    .join();
+        } finally {
+            OneLineLoggers.setMuted(false);
+            stop();
+        }
+    }
+
+    /** Asks the warm-up to end. Any thread may call this. */
+    void stop() {
+        stopRequest.complete(true);
+    }
+
+    /** Ends the warm-up, and waits briefly until its files are gone. */
+    @Override
+    public void close() {
+        stop();
+        await(ended, STOP_WAIT_MAX);
+    }
+
+    /** Returns a line for the log. A failure only ends the warm-up. */
+    private String attempt(Consumer<Path> rehearsal, BooleanSupplier isNeedless) {
+        long startNanos = System.nanoTime();
+        try {
+            long requests = runInScratchDirectory(rehearsal, isNeedless);
             return String.format(
                     Locale.ROOT,
                     "warmed up with %,d requests on a scratch store in %.1f s",
@@ -70,35 +157,32 @@ final class WarmUp {
                     (System.nanoTime() - startNanos) / 1e9);
         } catch (IOException | RuntimeException | VirtualMachineError e) {
             return "the warm-up has ended early, so the first requests will be slower: " + e;
-        } finally {
-            OneLineLoggers.setMuted(false);
         }
     }
 
     /** Returns the number of requests. */
-    long runInScratchDirectory(boolean isNode) throws IOException {
+    long runInScratchDirectory(Consumer<Path> rehearsal, BooleanSupplier isNeedless)
+            throws IOException {
+        long endNanos = System.nanoTime() + REQUESTS_TIME_MAX.toNanos();
         try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
-            scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));
-            var ended = new CompletableFuture<Boolean>();
+            var unused = new CompletableFuture<Boolean>();
             scratch.beforeDeleting(
                     () -> {
-                        isStopping = true;
-                        ended.join();
+                        stop();
+                        await(unused, STOP_WAIT_MAX);
                     });
-            try (var beside = Executors.newSingleThreadExecutor()) {
-                var raft =
-                        CompletableFuture.runAsync(
-                                isNode ? () -> warmUpRaft(scratch.path()) : () -> {}, beside);
-                long requests = runIn(scratch.path().resolve("store"));
-                raft.join();
-                return requests;
+            var beside =
+                    CompletableFuture.runAsync(() -> rehearsal.accept(scratch.path()), THREADS);
+            try {
+                scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));
+                return runIn(scratch.path().resolve("warm-up"), endNanos, isNeedless);
             } finally {
-                ended.complete(true);
+                beside.whenComplete((_, _) -> unused.complete(true)).join();
             }
         }
     }
 
-    private static void warmUpRaft(Path directory) {
+    static void rehearseRaft(Path directory) {
         try {
             ClusterProvider.find().orElseThrow().warmUp(directory);
         } catch (IOException e) {
@@ -106,17 +190,28 @@ final class WarmUp {
         }
     }
 
-    private long runIn(Path directory) throws IOException {
+    private long runIn(Path directory, long endNanos, BooleanSupplier isNeedless)
+            throws IOException {
         String password = UUID.randomUUID().toString();
         ServerOptions options =
                 template.port(0).password(password).memoryBytes(MEMORY_BYTES).build();
-        try (LogKV store =
-                        LogKV.open(
-                                directory,
-                                options.storeOptions().segmentBytes(SEGMENT_BYTES).build());
+        // With the shared resources, the real store's metrics would count this one's cache hits.
+        Options storeOptions =
+                options.storeOptions()
+                        .segmentBytes(SEGMENT_BYTES)
+                        .resources(Resources.own(MEMORY_BYTES))
+                        .build();
+        try (LogKV store = LogKV.open(directory, storeOptions);
                 LogKVServer server = LogKVServer.start(store, options)) {
             return new WarmUpClient(server.address(), password)
-                    .run(EXCHANGES, endNanos, () -> isStopping);
+                    .run(EXCHANGES, endNanos, isNeedless);
         }
+    }
+
+    /** Waits until a future is complete, in any way, or until a time has passed. */
+    private static void await(CompletableFuture<?> future, Duration timeMax) {
+        future.handle((_, _) -> true)
+                .completeOnTimeout(false, timeMax.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 }

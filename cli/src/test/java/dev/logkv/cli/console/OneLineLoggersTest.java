@@ -47,6 +47,21 @@ class OneLineLoggersTest {
     }
 
     @Test
+    void mutedThread_silencesItsChildren_butNoOtherThread() throws InterruptedException {
+        Thread other = new Thread(() -> logger.log(Level.WARNING, "other"));
+        OneLineLoggers.setThreadMuted(true);
+        Thread child = new Thread(() -> logger.log(Level.WARNING, "child"));
+        logger.log(Level.WARNING, "muted");
+        for (Thread thread : new Thread[] {child, other}) {
+            thread.start();
+            thread.join();
+        }
+        OneLineLoggers.setThreadMuted(false);
+
+        assertThat(err.toString(StandardCharsets.UTF_8).lines()).containsExactly("logkv: other");
+    }
+
+    @Test
     void news_isNotPrinted() {
         logger.log(Level.INFO, "news");
         logger.log(Level.DEBUG, "detail", new IOException());

@@ -107,30 +107,30 @@ class ServeTest {
     }
 
     @Test
-    void warmUp_leavesNoTrace() throws Exception {
+    void warmUp_followsTheStart_andLeavesNoTrace() throws Exception {
         Path scratch = Files.createDirectory(temp.resolve("scratch"));
         jvmOptions = List.of("-Djava.io.tmpdir=" + scratch);
         command = List.of("serve");
         start(temp.resolve("store"), "--port", 0);
 
-        List<String> lines = logUntilReady();
+        int port = portOf(logUntilReady().getLast());
 
-        assertThat(lines)
-                .anyMatch(line -> line.contains("warmed up with"))
-                .noneMatch(line -> line.contains("logkv-warm-up"));
+        assertThat(log.readLine()).contains("warmed up with");
         assertThat(scratch).isEmptyDirectory();
-        assertThat(exchange(portOf(lines.getLast()), "DBSIZE\r\nINFO stats\r\n"))
+        assertThat(exchange(port, "DBSIZE\r\nINFO stats\r\n"))
                 .startsWith(":0\r\n")
                 .contains("total_commands_processed:1\r", "total_connections_received:1\r");
     }
 
     @Test
     void warmUp_withoutATemporaryDirectory_onlySaysSo() throws Exception {
-        jvmOptions = List.of("-Djava.io.tmpdir=" + temp.resolve("missing"));
+        jvmOptions = List.of("-Djava.io.tmpdir=" + Files.createFile(temp.resolve("file")));
         command = List.of("serve");
         start(temp.resolve("store"), "--port", 0);
 
-        assertThat(logUntilReady()).anyMatch(line -> line.contains("the warm-up has ended early"));
+        logUntilReady();
+
+        assertThat(log.readLine()).contains("the warm-up has ended early");
     }
 
     @Test
