@@ -22,6 +22,8 @@ module dev.logkv.server {
             dev.logkv.cli;
     exports dev.logkv.server.health to
             dev.logkv.cli;
+    exports dev.logkv.server.load to
+            dev.logkv.cli;
     exports dev.logkv.server.rdb to
             dev.logkv.cli;
     exports dev.logkv.server.resp to

@@ -5,7 +5,9 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Transport;
 import dev.logkv.server.control.ShutdownCommand;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.lane.Backend;
+import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.routing.Admission;
@@ -16,6 +18,7 @@ import dev.logkv.server.script.ScriptRules;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Interpreter;
+import dev.logkv.server.storage.Overlay;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +106,18 @@ final class Core {
         if (cluster != null) {
             cluster.start(observer);
         }
+    }
+
+    /**
+     * Gives a loading server its store, and waits until requests run on it.
+     *
+     * @throws IllegalStateException if the store's reserved buckets hold other data
+     */
+    void endLoading(LocalBackend backend) {
+        var overlay = new Overlay(backend.store(), Long.MAX_VALUE);
+        Layout.initialize(overlay);
+        backend.commit(overlay.drain(), false).join();
+        lanes.endLoading(backend, () -> stores.setStandalone(backend.store())).join();
     }
 
     /** Registers a connection, on the event loop; see {@link Clients#connect}. */

@@ -9,6 +9,7 @@ import dev.logkv.server.http.Access;
 import dev.logkv.server.http.HttpPort;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.HomeBackend;
+import dev.logkv.server.lane.LoadingBackend;
 import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
@@ -36,7 +37,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -70,7 +70,7 @@ public final class LogKVServer implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(LogKVServer.class.getName());
 
-    private final @Nullable LogKV store;
+    private final ServerOptions options;
     private final boolean ownsStore;
     private final SupervisedLoop loop;
     private final SocketThreads sockets;
@@ -83,9 +83,12 @@ public final class LogKVServer implements AutoCloseable {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
 
+    /** Null for a node of a cluster, and while the server is loading. */
+    private volatile @Nullable LogKV store;
+
     private volatile boolean closing;
 
-    /** Serves either a store or a cluster. */
+    /** Serves either a store or a cluster. With neither, the server is loading. */
     private LogKVServer(
             @Nullable LogKV store,
             boolean ownsStore,
@@ -94,12 +97,13 @@ public final class LogKVServer implements AutoCloseable {
             UnaryOperator<Committer> decorator) {
         this.cluster = cluster;
         this.store = store;
+        this.options = options;
         this.ownsStore = ownsStore;
         certificates = watchCertificates(options, cluster);
         loop = EventLoops.start("logkv-server");
         if (store != null && !SERVED.add(store)) {
             EventLoops.stop(loop);
-            throw new IllegalStateException("the store already has a server; close that one first");
+            throw alreadyServed();
         }
         sockets = new SocketThreads(loop, options.get(Option.IO_THREADS));
         try {
@@ -116,13 +120,9 @@ public final class LogKVServer implements AutoCloseable {
             node.pubSub().setNotifications(options.get(Option.NOTIFICATIONS));
             node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));
             Backend home =
-                    store == null
-                            ? new HomeBackend(Objects.requireNonNull(cluster))
-                            : new LocalBackend(
-                                    store,
-                                    decorator.apply(
-                                            new StoreCommitter(
-                                                    store, options.get(Option.DURABILITY))));
+                    store != null
+                            ? new LocalBackend(store, decorator.apply(committer(store)))
+                            : cluster != null ? new HomeBackend(cluster) : new LoadingBackend();
             core =
                     new Core(
                             node,
@@ -140,11 +140,19 @@ public final class LogKVServer implements AutoCloseable {
                             options.find(Option.TLS),
                             node.clients(),
                             core::connect);
-            begin(options);
+            begin();
         } catch (RuntimeException | Error e) {
             release();
             throw e;
         }
+    }
+
+    private Committer committer(LogKV served) {
+        return new StoreCommitter(served, options.get(Option.DURABILITY));
+    }
+
+    private static IllegalStateException alreadyServed() {
+        return new IllegalStateException("the store already has a server; close that one first");
     }
 
     /** Uses the system's clock, as the peers do, and not the one by which keys expire. */
@@ -171,7 +179,7 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Binds all ports before the first write, so that a failed start leaves the store unchanged.
      */
-    private void begin(ServerOptions options) {
+    private void begin() {
         Optional.ofNullable(options.find(Option.UNIX_SOCKET)).ifPresent(listener::listenAlso);
         Node node = core.node();
         var deployment =
@@ -221,7 +229,9 @@ public final class LogKVServer implements AutoCloseable {
         if (options.get(Option.SHUTDOWN_COMMAND)) {
             core.shutdown().enable(() -> ended.complete(true));
         }
-        backups.start();
+        if (!deployment.isLoading()) {
+            backups.start();
+        }
         core.start();
         certificates.start();
         listener.startAccepting();
@@ -300,16 +310,62 @@ public final class LogKVServer implements AutoCloseable {
      */
     public static LogKVServer start(LogKV store, ServerOptions options) {
         prepareProcess();
+        checkIsStandalone(options);
+        checkBound(store, options);
+        return start(store, options, UnaryOperator.identity());
+    }
+
+    /**
+     * Opens the ports of a standalone server whose store is not ready yet. Until {@link #serve},
+     * the server answers as Redis does while it loads: clients can connect, authenticate, subscribe
+     * and ask for {@code INFO}, but {@code PING} and the commands on data fail with {@code
+     * LOADING}. Over HTTP, the server is healthy but not ready.
+     *
+     * @throws java.io.UncheckedIOException if the address cannot be bound
+     */
+    public static LogKVServer startLoading(ServerOptions options) {
+        prepareProcess();
+        checkIsStandalone(options);
+        return new LogKVServer(null, false, null, options, UnaryOperator.identity());
+    }
+
+    /**
+     * Makes a {@linkplain #startLoading loading} server serve an open store. Its connections stay
+     * open. The caller closes the store after the server, also if this fails. On a closed server,
+     * this has no effect.
+     *
+     * @throws IllegalStateException if the server is not loading, or for the reasons of {@link
+     *     #start(LogKV, ServerOptions)}
+     */
+    public synchronized void serve(LogKV loaded) {
+        if (store != null || cluster != null) {
+            throw new IllegalStateException("the server is not loading; use startLoading");
+        }
+        checkBound(loaded, options);
+        if (closing) {
+            return;
+        }
+        if (!SERVED.add(loaded)) {
+            throw alreadyServed();
+        }
+        store = loaded;
+        core.endLoading(new LocalBackend(loaded, committer(loaded)));
+        backups.start();
+    }
+
+    private static void checkIsStandalone(ServerOptions options) {
         if (options.cluster().foundsOrJoins() || options.cluster().describesNode()) {
             throw new IllegalArgumentException(
                     "a node of a cluster opens its own stores; start it with a directory");
         }
+    }
+
+    private static void checkBound(LogKV store, ServerOptions options) {
         long bound = options.newDiskBound().bytesMax();
         if (bound != 0 && store.diskBytesMax() != bound) {
             throw new IllegalArgumentException(
                     "the store was opened without the server's diskBytesMax; open it with ServerOptions.storeOptions()");
         }
-        return start(store, options, UnaryOperator.identity());
     }
 
     /** Checks Netty, which Spring Boot 3 replaces with 4.1, and starts the JDK's timer thread. */
@@ -380,12 +436,14 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Returns the store, for metrics, backups and direct use of ordinary buckets.
      *
-     * @throws IllegalStateException if the server is a node of a cluster
+     * @throws IllegalStateException if the server is a node of a cluster, or is loading
      */
     public LogKV store() {
         if (store == null) {
             throw new IllegalStateException(
-                    "a node of a cluster has a store per shard, which only replication may change; use execute or a session");
+                    cluster == null
+                            ? "the server is loading, and has no store yet"
+                            : "a node of a cluster has a store per shard, which only replication may change; use execute or a session");
         }
         return store;
     }

@@ -48,6 +48,7 @@ class LayerRuleTest {
                     "type.geo",
                     "type.bucket",
                     "type.generic",
+                    "load",
                     "measure",
                     "connection",
                     "node",

@@ -1,177 +1,164 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
-import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.load.KeyLoader;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
-import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * Loads a snapshot of Redis, or the parts of its append-only file, into a private, empty server.
- * The first file may begin with a snapshot, and the rest are commands.
+ * Loads a snapshot of Redis, or the parts of its append-only file, into a new store. The first file
+ * may begin with a snapshot, whose keys are read once and written straight to the store. Only
+ * functions and the commands that follow need a server, which {@link SavedCommands} runs.
  */
 public final class SavedData {
+    /** How long a write may wait for a slow disk. */
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
 
-    private final Destination target;
-    private final Writes writes;
-    private final AtomicLong clock;
-    private long commands;
+    private final Streams streams;
+    private final List<byte[]> libraries = new ArrayList<>();
+    private long libraryBytes;
+    private long keyCount;
 
-    private SavedData(Migration migration, AtomicLong clock) {
-        this.clock = clock;
-        target = migration.destination(null);
-        writes =
-                target.writes(
-                        (start, refusal) -> {
-                            throw CommandFailure.badInput(
-                                    "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
-                                            .formatted(Subject.quote(start), refusal.reason()));
-                        });
+    /** A time just before the snapshot was taken, in epoch milliseconds. */
+    private long savedMillis = 1;
+
+    private SavedData(Streams streams) {
+        this.streams = streams;
     }
 
     /**
      * Loads all files, or throws. Returns a summary.
      *
-     * @param clock the server's clock, in epoch milliseconds. Only this class may advance it: a
-     *     deadline that has passed by now may be extended by a later command
+     * @param template has the options of the store and of a scratch server
      */
     public static String load(
-            List<Path> files, Endpoint server, String password, AtomicLong clock, Streams streams) {
-        var all = new Databases(null, null, List.of());
-        var login = new Login(server, password);
-        try (var migration =
-                new Migration(login, all, Duration.ofMinutes(10), false, streams, false)) {
-            var data = new SavedData(migration, clock);
-            migration.run(
-                    () -> {
-                        for (int i = 0; i < files.size(); i++) {
-                            data.load(files.get(i), i == 0, i == files.size() - 1);
-                        }
-                    });
-            if (migration.report.hasProblems()) {
-                throw CommandFailure.badInput(migration.report.summary());
+            List<Path> files, Path directory, ServerOptions.Builder template, Streams streams)
+            throws IOException {
+        var data = new SavedData(streams);
+        // Reads find only what this process has just written, so they need not verify it.
+        Options options =
+                template.build().storeOptions().verifyReads(false).stallTimeout(TIMEOUT).build();
+        try (LogKV store = LogKV.open(directory, options)) {
+            long snapshotBytes = data.loadSnapshot(files.getFirst(), store);
+            var parts = new ArrayList<SavedCommands.Part>();
+            boolean needsServer = !data.libraries.isEmpty();
+            for (Path file : files) {
+                long offset = parts.isEmpty() ? snapshotBytes : 0;
+                parts.add(new SavedCommands.Part(file, offset));
+                needsServer |= offset < Files.size(file);
             }
+            long commands =
+                    needsServer
+                            ? SavedCommands.run(
+                                    store,
+                                    template,
+                                    data.savedMillis,
+                                    data.libraries,
+                                    parts,
+                                    streams)
+                            : 0;
+            store.sync();
             return "%s of a snapshot and %s"
                     .formatted(
-                            Report.count(migration.report.copiedKeys, "key", "keys"),
-                            Report.count(data.commands, "command", "commands"));
+                            Report.count(data.keyCount, "key", "keys"),
+                            Report.count(commands, "command", "commands"));
         }
     }
 
-    private void load(Path file, boolean isFirst, boolean isLast) throws IOException {
+    /** Loads the snapshot with which a file begins. Returns its length, or 0 if there is none. */
+    private long loadSnapshot(Path file, LogKV store) throws IOException {
         try (FileChannel channel = FileChannel.open(file);
-                Arena arena = Arena.ofConfined()) {
+                Arena arena = Arena.ofConfined();
+                var progress = new ProgressReporter(streams, false, TIMEOUT)) {
             MemorySegment content =
                     channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             byte[] magic =
                     content.asSlice(0, Math.min(MAGIC_BYTES, channel.size()))
                             .toArray(ValueLayout.JAVA_BYTE);
             boolean isLog = !file.toString().endsWith(".rdb");
-            long start = 0;
-            if (isFirst && (!isLog || SNAPSHOT.matcher(Text.of(magic)).matches())) {
-                start = measureSnapshot(content, file, isLog);
-                MemorySegment saved = content.asSlice(0, start);
-                var snapshot =
-                        new Snapshot(saved, file.toString(), target.databases, target.progress);
-                snapshot.copyBaseTo(target, new Libraries(target, false));
+            if (isLog && !SNAPSHOT.matcher(Text.of(magic)).matches()) {
+                return 0;
             }
-            var input = new RespInput(Channels.newInputStream(channel.position(start))::read);
-            if (!replay(input, channel.size() - start, file)) {
-                if (!isLast) {
-                    throw CommandFailure.badInput(file + " is truncated");
-                }
-                target.progress.warn(
-                        file + " ends within a command or transaction; Redis skips that too");
-            }
-        }
-    }
-
-    /** Returns the length of a snapshot, and sets the clock to a time just before it was taken. */
-    private long measureSnapshot(MemorySegment content, Path file, boolean isLog) {
-        try {
-            var snapshot = new RdbFile(content, ElementLimit::check);
+            var snapshot = new RdbFile(content, this::beforeAllocating);
+            var keys = new KeyLoader(store);
+            progress.measure(snapshot::position);
+            progress.begin("loading", ProgressBar.UNKNOWN);
             for (RdbFile.Part part = snapshot.next(); part != null; part = snapshot.next()) {
-                if (part instanceof RdbFile.Property(String name, String seconds)
-                        && name.equals("ctime")
-                        && seconds.matches("\\d{1,12}")) {
-                    clock.set((Long.parseLong(seconds) - 1) * 1000);
-                } else if (part instanceof RdbFile.Key && !isLog) {
-                    break; // the properties precede the keys
-                }
+                load(part, keys, progress);
             }
-            long end = snapshot.position() + Long.BYTES; // with its checksum
-            return isLog ? Math.min(end, content.byteSize()) : content.byteSize();
+            if (!(isLog ? snapshot.readChecksum() : snapshot.checkEnd())) {
+                progress.warn(file + " has no checksum, so corruption in it may go unnoticed");
+            }
+            keyCount = keys.finish();
+            return snapshot.position();
         } catch (RdbException e) {
             throw CommandFailure.badInput("cannot read " + file + ": " + e.getMessage());
         }
     }
 
-    /** Applies the complete commands and transactions, and returns whether that is all. */
-    private boolean replay(RespInput input, long length, Path file) throws IOException {
-        var pending = new ArrayList<Replicated>();
-        boolean isInTransaction = false;
-        long applied = 0;
-        target.progress.describe(() -> "replayed " + Report.count(commands, "command", "commands"));
-        while (input.position() < length) {
-            try {
-                String header = input.line();
-                if (!header.startsWith("#")) { // a timestamp
-                    pending.add(Replicated.read(header, input, ElementLimit.BYTES_MAX));
-                    String name = pending.getLast().name();
-                    isInTransaction =
-                            name.equals("MULTI") || (isInTransaction && !name.equals("EXEC"));
-                }
-            } catch (EOFException _) {
-                break;
-            } catch (CommandFailure _) {
-                throw CommandFailure.badInput(
-                        "%s is corrupt after %s; repair it with redis-check-aof"
-                                .formatted(file, Report.count(commands, "command", "commands")));
-            }
-            if (!isInTransaction) {
-                pending.forEach(this::apply);
-                pending.clear();
-                applied = input.position();
-            }
-        }
-        writes.flush();
-        return applied == length;
+    /** Precedes each element, so a stop need not wait for the end of a large value. */
+    private void beforeAllocating(long bytes) {
+        streams.checkInterrupted();
+        ElementLimit.check(bytes);
     }
 
-    private void apply(Replicated command) {
-        ElementLimit.check(
-                command.isComplete()
-                        ? 0
-                        : Math.max(command.requestBytes(), ElementLimit.BYTES_MAX + 1));
-        if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
-            return; // the server has no other client
+    private void load(RdbFile.Part part, KeyLoader keys, ProgressReporter progress) {
+        switch (part) {
+            case RdbFile.Key key -> {
+                add(key, keys);
+                progress.advance(1);
+            }
+            case RdbFile.Library(byte[] code) -> {
+                libraryBytes += code.length + 32L;
+                ElementLimit.check(libraryBytes);
+                libraries.add(code);
+            }
+            case RdbFile.ModuleState module when module.hasStrings() ->
+                    throw CommandFailure.badInput(
+                            "cannot load what the module "
+                                    + module.type()
+                                    + " stores outside keys");
+            case RdbFile.ModuleState module ->
+                    progress.warn(
+                            "the counters of the module " + module.type() + " are not loaded");
+            case RdbFile.Property(String name, String seconds) -> {
+                if (name.equals("ctime") && seconds.matches("\\d{1,12}")) {
+                    savedMillis = (Long.parseLong(seconds) - 1) * 1000;
+                }
+            }
         }
-        // A delivery cannot be in the future. Redis's clock had reached its time, too.
-        if (command.deliveryMillis() > clock.get()) {
-            writes.flush();
-            clock.set(command.deliveryMillis());
+    }
+
+    private static void add(RdbFile.Key key, KeyLoader keys) {
+        try {
+            keys.add(key);
+        } catch (CommandException | RdbException e) {
+            throw CommandFailure.badInput(
+                    "cannot load "
+                            + Subject.key(key.database(), key.name())
+                            + ": "
+                            + e.getMessage());
         }
-        byte[] argument = command.word(Math.min(1, command.wordCount() - 1));
-        writes.add(
-                Text.bytes(command.name() + " " + Text.excerpt(argument)),
-                command.request(argument));
-        commands++;
-        target.progress.advance(0);
     }
 }

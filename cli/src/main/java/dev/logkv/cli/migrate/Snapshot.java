@@ -68,12 +68,6 @@ final class Snapshot {
         return filledDatabases;
     }
 
-    /** Like {@link #copyTo}, for a caller that applies the later writes itself. */
-    void copyBaseTo(Destination target, Libraries targetLibraries) {
-        isBaseOfLog = false;
-        copyTo(target, targetLibraries);
-    }
-
     /** Copies everything to a target without keys, and verifies it. */
     void copyTo(Destination target, Libraries targetLibraries) {
         Report report = target.report;

@@ -4,17 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.Directories;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.config.RedisSettings;
-import dev.logkv.cli.console.OneLineLoggers;
+import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.migrate.SavedData;
-import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.client.Endpoint;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,12 +22,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Creates a server's store from the files of the Redis that it replaces. The store is built under
@@ -48,42 +43,53 @@ final class RedisImport {
     }
 
     /**
-     * Loads Redis's files if there is no store yet, and otherwise checks that they are unchanged.
-     *
-     * @param options for the scratch server
-     * @return whether the store was made from Redis's files, now or earlier
+     * Returns the files to load, which is none if there is a store already. It then checks that
+     * Redis's files are unchanged.
      */
-    boolean run(ServerOptions.Builder options, Streams streams) throws IOException {
+    List<Path> filesToLoad() throws IOException {
         if (DiskStores.holdsStore(store)) {
-            return Files.exists(receipt) && checkUnchanged(RedisFiles.all(redis));
+            if (!Files.exists(receipt) || !checkUnchanged(RedisFiles.all(redis))) {
+                RedisFiles.warning(store).ifPresent(ServerLog::warn);
+            }
+            return List.of();
         }
         List<Path> files = RedisFiles.toLoad(redis);
-        List<Path> others = RedisFiles.filesIn(RedisFiles.directory(redis));
-        if (files.isEmpty() && others.isEmpty()) {
-            if (Files.isWritable(store.resolveSibling(""))) {
-                Files.writeString(receipt, ""); // so that files that appear later are noticed
-            }
-            return false;
+        if (!files.isEmpty()) {
+            return files;
         }
-        if (files.isEmpty()) {
+        List<Path> others = RedisFiles.filesIn(RedisFiles.directory(redis));
+        if (!others.isEmpty()) {
             throw CommandFailure.unusable(
                     "found %s, but Redis would load none with these settings; give --dbfilename, --appendfilename or --appendonly, or move these files away to start empty"
                             .formatted(others));
         }
+        if (Files.isWritable(store.resolveSibling(""))) {
+            Files.writeString(receipt, ""); // so that files that appear later are noticed
+        }
+        RedisFiles.warning(store).ifPresent(ServerLog::warn);
+        return List.of();
+    }
+
+    /**
+     * Creates the store from the {@link #filesToLoad}.
+     *
+     * @param options for the store and a scratch server
+     * @throws Interruption if the streams are interrupted; there is no store then
+     */
+    void load(List<Path> files, ServerOptions.Builder options, Streams streams) throws IOException {
         ServerLog.info("loading the data of Redis from " + files);
         try {
-            load(files, options, streams);
+            createStore(files, options, streams);
         } catch (AccessDeniedException | FileNotFoundException e) {
             streams.say(
                     "the user %s must be able to read Redis's files, and to write to their directory"
                             .formatted(System.getProperty("user.name")));
             throw e;
-        } catch (CommandFailure | IOException | UncheckedIOException e) {
+        } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
             streams.say(
                     "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
             throw e;
         }
-        return true;
     }
 
     private boolean checkUnchanged(List<Path> files) throws IOException {
@@ -104,7 +110,7 @@ final class RedisImport {
                         .formatted(files));
     }
 
-    private void load(List<Path> files, ServerOptions.Builder options, Streams streams)
+    private void createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
             throws IOException {
         Path scratch = Path.of(store + ".loading");
         Files.createDirectories(store.resolveSibling(""));
@@ -116,7 +122,7 @@ final class RedisImport {
             try {
                 Directories.deleteTree(scratch);
                 List<String> identities = identities(RedisFiles.all(redis));
-                String summary = loadInto(scratch, files, options, streams);
+                String summary = SavedData.load(files, scratch, options, streams);
                 if (!identities.equals(identities(RedisFiles.all(redis)))) {
                     throw CommandFailure.unusable(
                             "Redis's files changed while they were loaded; stop Redis first");
@@ -130,30 +136,6 @@ final class RedisImport {
             } finally {
                 Directories.deleteTree(scratch);
             }
-        }
-    }
-
-    private static String loadInto(
-            Path directory, List<Path> files, ServerOptions.Builder template, Streams streams) {
-        String password = UUID.randomUUID().toString();
-        var millis = new AtomicLong(1);
-        ServerOptions options =
-                template.port(0)
-                        .password(password)
-                        .clock(() -> Instant.ofEpochMilli(millis.get()))
-                        .build();
-        OneLineLoggers.setMuted(true); // the scratch server would report its clock
-        try (LogKV db = LogKV.open(directory, options.storeOptions().build());
-                LogKVServer server = LogKVServer.start(db, options)) {
-            var address =
-                    new Endpoint(
-                            server.address().getAddress().getHostAddress(),
-                            server.address().getPort());
-            String summary = SavedData.load(files, address, password, millis, streams);
-            db.sync();
-            return summary;
-        } finally {
-            OneLineLoggers.setMuted(false);
         }
     }
 

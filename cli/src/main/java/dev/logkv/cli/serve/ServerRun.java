@@ -29,6 +29,7 @@ import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.BackupLocation;
@@ -49,7 +50,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** One run of the server: opens the store, reports what is served, and stops on a signal. */
@@ -130,16 +133,15 @@ final class ServerRun {
                                         "the backup directory " + path + " does not exist yet"));
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
-        if (redis == null
-                || isNode
-                || !new RedisImport(store.directory(), redis)
-                        .run(run.scratchOptions().scripts(given.has(SCRIPTS)), context.streams())) {
-            RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
-        }
-        if (isNode) {
-            run.serveNode();
+        if (redis != null && !isNode) {
+            run.replaceRedis(new RedisImport(store.directory(), redis), context.streams());
         } else {
-            run.serveStore();
+            RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
+            if (isNode) {
+                run.serveNode();
+            } else {
+                run.serveStore();
+            }
         }
         ServerLog.info("stopped; the store is closed");
     }
@@ -152,36 +154,87 @@ final class ServerRun {
         return options;
     }
 
+    /** Serves the store. If that has to be loaded from Redis's files, the ports open first. */
+    private void replaceRedis(RedisImport redis, Streams streams) throws IOException {
+        List<Path> files = redis.filesToLoad();
+        if (files.isEmpty()) {
+            serveStore();
+            return;
+        }
+        checkPortsAreFree();
+        try (LogKVServer server = LogKVServer.startLoading(settings.options());
+                var warmUp = new WarmUp(scratchOptions())) {
+            configure(server, warmUp);
+            interruptAtTheEnd(server, streams);
+            try {
+                redis.load(files, scratchOptions().scripts(given.has(SCRIPTS)), streams);
+            } catch (Interruption _) {
+                ServerLog.info("the load is abandoned, and the next start repeats it");
+                server.awaitClose(); // throws if the server has failed
+                return;
+            }
+            // The server is listed again, so that it closes before its store.
+            try (Stores.Session session = openStore();
+                    server) {
+                server.serve(session.db());
+                serveUntilStopped(server, session.db(), warmUp);
+            }
+        }
+    }
+
+    /** Interrupts a load when its server ends: after a signal, a {@code SHUTDOWN} or a failure. */
+    private static void interruptAtTheEnd(LogKVServer server, Streams streams) {
+        Executor thread = task -> Thread.ofPlatform().daemon().name("logkv-end").start(task);
+        var _ =
+                CompletableFuture.runAsync(server::awaitClose, thread)
+                        .whenComplete((_, _) -> streams.interrupt());
+    }
+
     private void serveStore() {
         if (!DiskStores.holdsStore(store.directory())) {
-            int port = given.orElse(PORT, PORT_DEFAULT);
-            checkFree("--port", new InetSocketAddress(settings.bind(), port));
-            if (given.has(HTTP_PORT)) {
-                checkFree(
-                        "--http-port",
-                        new InetSocketAddress(
-                                settings.bind(), given.get(HTTP_PORT, Integer.class)));
-            }
+            checkPortsAreFree();
         }
-        var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
-        try (Stores.Session session =
-                        store.open(
-                                given.get(COMPRESSION, CompressionArgument.class).applyTo(stores));
+        try (Stores.Session session = openStore();
                 LogKVServer server = start(session.db(), settings.options());
                 var warmUp = new WarmUp(scratchOptions())) {
-            stop.onSignal(
-                    () -> {
-                        warmUp.stop();
-                        close(server);
-                    });
-            reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
-            reportBuckets(session.db());
-            reportReady(server);
-            if (given.orElse(WARM_UP, true)) {
-                var _ = warmUp.startBeside(server::receivedBytes);
-            }
-            server.awaitClose();
+            configure(server, warmUp);
+            serveUntilStopped(server, session.db(), warmUp);
         }
+    }
+
+    private void checkPortsAreFree() {
+        int port = given.orElse(PORT, PORT_DEFAULT);
+        checkFree("--port", new InetSocketAddress(settings.bind(), port));
+        if (given.has(HTTP_PORT)) {
+            checkFree(
+                    "--http-port",
+                    new InetSocketAddress(settings.bind(), given.get(HTTP_PORT, Integer.class)));
+        }
+    }
+
+    private Stores.Session openStore() {
+        var stores = new DiskStores(settings.options().storeOptions(), ServerLog::info);
+        return store.open(given.get(COMPRESSION, CompressionArgument.class).applyTo(stores));
+    }
+
+    /** Passes Redis's parameters to a new standalone server, and lets a signal stop it. */
+    private void configure(LogKVServer server, WarmUp warmUp) {
+        setParameters(server);
+        stop.onSignal(
+                () -> {
+                    warmUp.stop();
+                    close(server);
+                });
+    }
+
+    private void serveUntilStopped(LogKVServer server, LogKV db, WarmUp warmUp) {
+        reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
+        reportBuckets(db);
+        reportReady(server);
+        if (given.orElse(WARM_UP, true)) {
+            var _ = warmUp.startBeside(server::receivedBytes);
+        }
+        server.awaitClose();
     }
 
     private void serveNode() {
@@ -206,6 +259,7 @@ final class ServerRun {
                             "created a cluster; omit --cluster-init at this node's next start. Start each other node with an empty directory, and with its usual --cluster-peers or as in: logkv serve DIR --join "
                                     + memberAddress(server));
                 }
+                setParameters(server);
                 reportReady(server);
             }
             try {
@@ -277,12 +331,15 @@ final class ServerRun {
         ServerLog.info(settings.memory().describe());
     }
 
-    private void reportReady(LogKVServer server) {
+    private void setParameters(LogKVServer server) {
         given.redis()
                 .ifPresent(
                         redis ->
                                 redis.parameters()
                                         .forEach((name, value) -> set(server, name, value)));
+    }
+
+    private void reportReady(LogKVServer server) {
         given.repository()
                 .ifPresent(
                         repository ->

@@ -86,8 +86,11 @@ final class WarmUp implements AutoCloseable {
      * @return completes when the warm-up has ended
      */
     CompletableFuture<?> startBeside(LongSupplier receivedBytes) {
+        long earlierBytes = receivedBytes.getAsLong(); // clients may have polled during a load
         BooleanSupplier isNeedless =
-                () -> stopRequest.isDone() || receivedBytes.getAsLong() >= TRAFFIC_BYTES;
+                () ->
+                        stopRequest.isDone()
+                                || receivedBytes.getAsLong() - earlierBytes >= TRAFFIC_BYTES;
         Runnable work =
                 () -> {
                     await(stopRequest, DELAY);

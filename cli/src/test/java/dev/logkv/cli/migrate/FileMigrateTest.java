@@ -66,6 +66,31 @@ class FileMigrateTest {
     }
 
     @Test
+    @Needs(LUA)
+    void firstLoad_ofAGoldenFile_givesWhatItsCommandsGive() throws Exception {
+        Server expected = servers.logkv();
+        Files.readAllLines(GOLDEN.resolve("sample.txt")).forEach(expected::run);
+        Files.copy(GOLDEN.resolve("valkey-9.1.rdb"), temp.resolve("dump.rdb"));
+
+        Server loaded =
+                servers.logkvProcess(temp, List.of("--as-redis-server", "--dir", temp.toString()));
+
+        Samples.assertEqual(expected, loaded, expected.keys());
+        for (String read :
+                List.of(
+                        "DBSIZE",
+                        "XRANGE stream - +",
+                        "XPENDING stream workers",
+                        "SELECT 3",
+                        "GET other")) {
+            assertThat(loaded.text(read)).isEqualTo(expected.text(read));
+        }
+        assertThat(loaded.text("FCALL one 0")).isEqualTo("1");
+        assertThat(loaded.run("SELECT 1").text("HPEXPIRETIME bigtimed FIELDS 3 a b c"))
+                .isEqualTo("[9000000000123, 9000000000999, -1]");
+    }
+
+    @Test
     void migrate_whatTheTargetLacks_isNamed_andAReleasedEntryCanBeClaimed() {
         Server target = servers.logkv();
 

@@ -1,11 +1,13 @@
 package dev.logkv.cli.serve;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.cli.config.Configuration;
+import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
@@ -36,6 +38,7 @@ class RedisImportTest {
     @TempDir Path volume;
 
     private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
+    private final Streams streams = Streams.of(InputStream.nullInputStream(), messages, messages);
 
     @Test
     void appendOnlyFile_isReplayedWithoutExpiry_upToItsLastCompleteTransaction()
@@ -58,7 +61,7 @@ class RedisImportTest {
 
         assertThatThrownBy(this::start).hasMessageContaining("is newer than Redis's snapshot");
         assertThat(start("--appendonly", "yes")).isTrue();
-        assertThat(start()).as("the receipt covers the snapshot too").isTrue();
+        assertThat(start()).as("the receipt covers the snapshot too").isFalse();
 
         assertThat(existing("renewed", "gone", "other", "done", "half"))
                 .containsExactly("renewed", "done");
@@ -72,7 +75,7 @@ class RedisImportTest {
         Files.writeString(file, log("SELECT 0", "SET later 1"), APPEND);
 
         assertThat(start("--appendonly", "yes")).isTrue();
-        assertThat(start("--appendonly", "yes")).isTrue();
+        assertThat(start("--appendonly", "yes")).isFalse();
         Files.writeString(file, log("SET again 1"), APPEND);
 
         assertThatThrownBy(this::start).hasMessageContaining("Redis has written");
@@ -112,16 +115,48 @@ class RedisImportTest {
         assertThat(volume.resolve("store.loading")).doesNotExist();
     }
 
+    @Test
+    void snapshots_thatAreCorruptOrUnsupported_leaveNoStore() throws IOException {
+        Path file = volume.resolve("dump.rdb");
+        String intact = Files.readString(SNAPSHOT, StandardCharsets.ISO_8859_1);
+        Files.writeString(file, intact.replace("teal", "seal"), StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(this::start).hasMessageContaining("its checksum is wrong");
+        Files.copy(SNAPSHOT.resolveSibling("redis-8.8.rdb"), file, REPLACE_EXISTING);
+        assertThatThrownBy(this::start).hasMessageContainingAll("cannot load key", "not supported");
+        Files.copy(SNAPSHOT.resolveSibling("redis-7.0.rdb"), file, REPLACE_EXISTING);
+        assertThatThrownBy(this::start).as("without scripts").hasMessageContaining("functions");
+
+        assertThat(volume.resolve("store")).doesNotExist();
+        assertThat(volume.resolve("store.loading")).doesNotExist();
+    }
+
+    @Test
+    void load_thatIsInterrupted_leavesNoStore_andIsRepeated() throws IOException {
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        streams.interrupt();
+
+        assertThatThrownBy(this::start).isInstanceOf(Interruption.class);
+
+        assertThat(volume.resolve("store.loading")).doesNotExist();
+        streams.resume();
+        assertThat(start()).isTrue();
+    }
+
+    /** Returns whether this start has loaded files. */
     private boolean start(String... arguments) throws IOException {
         var all = new ArrayList<>(List.of("--dir", volume.toString()));
         all.addAll(List.of(arguments));
         var command = new CommandLine(ServeCommand.class);
         command.parseArgs();
-        Streams streams = Streams.of(InputStream.nullInputStream(), messages, messages);
         Configuration configuration = Configuration.apply(command, null, all, Map.of(), streams);
-        return new RedisImport(
-                        volume.resolve("store"), Objects.requireNonNull(configuration.redis()))
-                .run(ServerOptions.builder(), streams);
+        var redis =
+                new RedisImport(
+                        volume.resolve("store"), Objects.requireNonNull(configuration.redis()));
+        List<Path> files = redis.filesToLoad();
+        if (!files.isEmpty()) {
+            redis.load(files, ServerOptions.builder(), streams);
+        }
+        return !files.isEmpty();
     }
 
     private List<String> existing(String... keys) {

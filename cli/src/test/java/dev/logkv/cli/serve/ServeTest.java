@@ -1,10 +1,12 @@
 package dev.logkv.cli.serve;
 
+import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.Main;
@@ -15,9 +17,11 @@ import dev.logkv.cli.option.PasswordSource;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.testkit.RespClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +138,36 @@ class ServeTest {
     }
 
     @Test
+    @Needs(LUA)
+    void firstLoad_answersLoading_andEndsOnShutdown() throws Exception {
+        // These commands take far longer to replay than the test takes to stop them.
+        Files.writeString(
+                temp.resolve("appendonly.aof"),
+                "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n".repeat(2_000_000));
+        int port = Ports.free();
+        start(
+                "--as-redis-server",
+                "--port",
+                port,
+                "--bind",
+                "127.0.0.1",
+                "--dir",
+                temp,
+                "--appendonly",
+                "yes");
+        logUntil("loading the data");
+
+        assertThat(exchange(port, "PING\r\n")).startsWith("-LOADING");
+        try (var client = new RespClient(new InetSocketAddress("127.0.0.1", port))) {
+            client.send("SHUTDOWN").flush();
+            assertThat(process.waitFor()).isZero();
+        }
+
+        assertThat(temp.resolve("store")).doesNotExist();
+        assertThat(temp.resolve("store.loading")).doesNotExist();
+    }
+
+    @Test
     void serve_onAPortInUse_createsNoStore() throws Exception {
         try (var used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             start(temp.resolve("store"), "--port", 0, "--http-port", used.getLocalPort());
@@ -203,11 +237,15 @@ class ServeTest {
     }
 
     private List<String> logUntilReady() throws IOException {
+        return logUntil("ready");
+    }
+
+    private List<String> logUntil(String text) throws IOException {
         List<String> lines = new ArrayList<>();
         do {
             lines.add(log.readLine());
             assertThat(lines).as("the log of a running server").doesNotContainNull();
-        } while (!lines.getLast().contains("ready"));
+        } while (!lines.getLast().contains(text));
         return lines;
     }
 

@@ -16,10 +16,10 @@ class WarmUpTest {
     void startBeside_whenALoadArrives_sendsNoFurtherRequest() {
         var looks = new AtomicInteger();
 
-        // The first look decides whether to begin, and each later one precedes some requests.
-        warmUp.startBeside(() -> looks.incrementAndGet() < 3 ? 100 : WarmUp.TRAFFIC_BYTES).join();
+        // Two looks precede the scratch server, and each later one precedes some requests.
+        warmUp.startBeside(() -> looks.incrementAndGet() < 4 ? 0 : WarmUp.TRAFFIC_BYTES).join();
 
-        assertThat(looks).hasValue(3);
+        assertThat(looks).hasValue(4);
     }
 
     @Test
@@ -29,7 +29,7 @@ class WarmUpTest {
 
         warmUp.startBeside(looks::incrementAndGet).join();
 
-        assertThat(looks).hasValue(0);
+        assertThat(looks).hasValue(1);
     }
 
     @Test

@@ -106,6 +106,14 @@ public final class Command {
         return has(Flag.WRITE) || (has(Flag.RUNS_SCRIPT) && !has(Flag.READONLY));
     }
 
+    /** Returns whether a server that is still loading its data refuses it. */
+    public boolean needsStore() {
+        return scope == Scope.KEY
+                || has(Flag.NEEDS_STORE)
+                || has(Flag.NEEDS_SCRIPTS)
+                || has(Flag.WATCHES);
+    }
+
     /** Returns whether undoing it leaves no trace, so that its request can run again. */
     public boolean isRepeatable() {
         return isRepeatable;

@@ -38,6 +38,8 @@ public enum Flag {
      */
     HANDSHAKE,
 
+    /** It is refused while the server is loading, like the commands on stored data. */
+    NEEDS_STORE,
     /** Its first argument is the database of its client's later commands. */
     SELECTS_DATABASE,
     /** Sentinel clients find the leader by it, so for them it waits for an election. */

@@ -2,6 +2,7 @@ package dev.logkv.server.control;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
@@ -25,7 +26,7 @@ public final class CompactionCommands {
     }
 
     public static void declare(CommandTable table, Receiver<CompactionCommands> self) {
-        Rows group = table.group(Group.SERVER);
+        Rows group = table.group(Group.SERVER, Flag.NEEDS_STORE);
         group.node(
                         "kv.compact|start",
                         -2,

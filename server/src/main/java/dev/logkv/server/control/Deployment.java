@@ -36,6 +36,11 @@ public record Deployment(
         return cluster != null && sentinelName == null;
     }
 
+    /** Returns whether this is a standalone server that has no store yet. */
+    public boolean isLoading() {
+        return cluster == null && stores.standalone() == null;
+    }
+
     /** Returns how many databases clients may use. */
     public int databases() {
         return cluster == null ? Keyspace.DATABASES : Keyspace.databasesOf(cluster.topology());

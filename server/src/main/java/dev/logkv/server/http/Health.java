@@ -45,6 +45,7 @@ final class Health {
     /** After this long without a beat or a result, the event loop or a shard thread is stuck. */
     private static final long STUCK_SECONDS = 5;
 
+    private static final String LOADING = "the server is loading its data";
     private static final Pattern SHARD = Pattern.compile("shard=(\\d{1,5})");
 
     private final Supplier<List<LogKV>> stores;
@@ -105,11 +106,11 @@ final class Health {
         return Page.text(HttpResponseStatus.OK, text.toString());
     }
 
-    /** Checks that this server works, and that its replicas have caught up. */
+    /** Checks that this server works, and has loaded its data or caught up with its shards. */
     Page checkReady() {
         Topology current = topology.get();
         if (current == null) {
-            return check();
+            return isLoading() ? unavailable(LOADING) : check();
         }
         var diagnosis = new Diagnosis(current);
         String reason = diagnosis.whyNotReady(current.self());
@@ -155,6 +156,9 @@ final class Health {
             }
         }
         var remarks = new ArrayList<>(certificateProblems.get());
+        if (isLoading()) {
+            remarks.add(LOADING);
+        }
         if (isFull) {
             remarks.add("the disk is full, so only reads and deletes work");
         }
@@ -184,7 +188,7 @@ final class Health {
                     HttpResponseStatus.BAD_REQUEST,
                     "the only parameter is shard, from 0 to " + (count - 1));
         }
-        Page health = check();
+        Page health = current == null ? checkReady() : check();
         if (current == null || !health.status().equals(HttpResponseStatus.OK)) {
             return health;
         }
@@ -193,6 +197,11 @@ final class Health {
                         query.isEmpty() ? current.shards() : List.of(current.shards().get(index)),
                         shard -> !current.self().equals(shard.leader()));
         return others.isEmpty() ? health : unavailable("this node does not lead shard " + others);
+    }
+
+    /** Returns whether this is a standalone server that has no store yet. */
+    private boolean isLoading() {
+        return topology.get() == null && stores.get().isEmpty();
     }
 
     private static String indexes(List<Shard> shards, Predicate<Shard> filter) {

@@ -37,11 +37,13 @@ final class Metrics implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final Set<String> registered = new HashSet<>();
-    private final @Nullable StoreMetrics storeMetrics;
     private final @Nullable ClusterMetrics clusterMetrics;
     private final Stores stores;
     private final CommandTable commands;
     private final Statistics statistics;
+
+    /** Null until a scrape finds the store of a standalone server. */
+    private volatile @Nullable StoreMetrics storeMetrics;
 
     Metrics(
             Stores stores,
@@ -54,8 +56,6 @@ final class Metrics implements AutoCloseable {
         this.stores = stores;
         this.commands = commands;
         this.statistics = statistics;
-        LogKV store = stores.standalone();
-        storeMetrics = store == null ? null : new StoreMetrics(registry, store, Tags.empty());
         clusterMetrics = cluster == null ? null : new ClusterMetrics(registry, cluster);
         if (backups.summary().isPresent()) {
             register(backups);
@@ -96,6 +96,10 @@ final class Metrics implements AutoCloseable {
     }
 
     Page scrape() {
+        LogKV store = stores.standalone();
+        if (storeMetrics == null && store != null) {
+            storeMetrics = new StoreMetrics(registry, store, Tags.empty());
+        }
         if (clusterMetrics != null) {
             clusterMetrics.update(stores.replicas());
         }

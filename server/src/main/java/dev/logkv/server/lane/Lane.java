@@ -194,6 +194,11 @@ public final class Lane implements Scheduler {
         turns.stop();
     }
 
+    /** Has the queued clients of a stopped lane choose another one. */
+    public void routeAgain() {
+        turns.routeAgain();
+    }
+
     /**
      * Drops the current round and all later ones, whose state is unknown after a lack of memory.
      */

@@ -18,23 +18,26 @@ import org.jspecify.annotations.Nullable;
  * event loop a replica's store may be closed at any time.
  */
 public final class Stores {
-    private final @Nullable LogKV standalone;
+    private volatile @Nullable LogKV standalone;
     private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
-    /** Takes the store of a standalone server, or null for a node of a cluster. */
+    /** Takes the store of a standalone server, or null if there is none. */
     public Stores(@Nullable LogKV standalone) {
         this.standalone = standalone;
     }
 
-    /** Returns null for a node of a cluster. */
+    /** Returns null for a node of a cluster, and for a server that is still loading. */
     public @Nullable LogKV standalone() {
         return standalone;
     }
 
+    public void setStandalone(LogKV store) {
+        standalone = store;
+    }
+
     public List<LogKV> all() {
-        return standalone == null
-                ? replicas().stream().map(Replica::store).toList()
-                : List.of(standalone);
+        LogKV store = standalone;
+        return store == null ? replicas().stream().map(Replica::store).toList() : List.of(store);
     }
 
     /** Returns the attached replicas, by shard. */

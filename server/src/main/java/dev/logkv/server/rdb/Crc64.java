@@ -1,6 +1,7 @@
 package dev.logkv.server.rdb;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /** The format's checksum: a reflected CRC-64 with the Jones polynomial, which starts at 0. */
@@ -11,9 +12,10 @@ final class Crc64 {
 
     private Crc64() {}
 
-    static long of(MemorySegment bytes) {
+    /** Returns the checksum of some bytes. The guard is told of each part that is copied. */
+    static long of(MemorySegment bytes, LongConsumer guard) {
         long crc = 0;
-        for (var input = new RdbInput(bytes, _ -> {}); input.remaining() > 0; ) {
+        for (var input = new RdbInput(bytes, guard); input.remaining() > 0; ) {
             crc = update(crc, input.bytes(Math.min(PART_BYTES, input.remaining())));
         }
         return crc;

@@ -28,7 +28,7 @@ public final class Payloads {
         RdbInput footer = footer(payload);
         return footer.unsigned(Short.BYTES) <= VERSION_MAX
                 && footer.signed(Long.BYTES)
-                        == Crc64.of(payload.asSlice(0, payload.byteSize() - Long.BYTES));
+                        == Crc64.of(payload.asSlice(0, payload.byteSize() - Long.BYTES), _ -> {});
     }
 
     /** Reads the payload of {@code DUMP}. */

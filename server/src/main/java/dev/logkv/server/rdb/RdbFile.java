@@ -41,6 +41,7 @@ public final class RdbFile {
     public record ModuleState(String type, boolean hasStrings) implements Part {}
 
     private final MemorySegment content;
+    private final LongConsumer guard;
     private final RdbInput input;
     private final int version;
     private int database;
@@ -52,6 +53,7 @@ public final class RdbFile {
      */
     public RdbFile(MemorySegment content, LongConsumer guard) {
         this.content = content;
+        this.guard = guard;
         input = new RdbInput(content, guard);
         Matcher header =
                 HEADER.matcher(Text.of(input.bytes(Math.min(HEADER_BYTES, input.remaining()))));
@@ -77,10 +79,16 @@ public final class RdbFile {
 
     /** Checks what follows the last record. Returns false if the file has no checksum. */
     public boolean checkEnd() {
+        boolean hasChecksum = readChecksum();
+        require(input.remaining() == 0, "data follows the snapshot, as in an append-only file");
+        return hasChecksum;
+    }
+
+    /** Like {@link #checkEnd}, for the start of an append-only file, where commands may follow. */
+    public boolean readChecksum() {
         MemorySegment covered = content.asSlice(0, position());
         long checksum = version < FIRST_VERSION_WITH_CHECKSUM ? 0 : input.signed(Long.BYTES);
-        require(checksum == 0 || checksum == Crc64.of(covered), "its checksum is wrong");
-        require(input.remaining() == 0, "data follows the snapshot, as in an append-only file");
+        require(checksum == 0 || checksum == Crc64.of(covered, guard), "its checksum is wrong");
         return checksum != 0;
     }
 

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Admission implements Intake {
     private static final Request QUEUED = new Answer(reply -> reply.status("QUEUED"));
 
+    /** Redis's text, which some clients compare in full. */
+    private static final String LOADING = "LOADING Redis is loading the dataset in memory";
+
     private final CommandTable commands;
     private final Acl acl;
     private final Pause pause;
@@ -200,6 +203,9 @@ public final class Admission implements Intake {
         Command command = request.command();
         Transaction transaction = client.session().transaction();
         try {
+            if (lanes.isLoading() && command.needsStore()) {
+                throw new CommandException(LOADING);
+            }
             if (transaction == null || command.has(Flag.NOT_QUEUED)) {
                 return router == null
                         ? new Pending(request, lanes.standalone(client, command))

@@ -1,6 +1,5 @@
 package dev.logkv.server.routing;
 
-import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
@@ -13,6 +12,7 @@ import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.EarlierState;
 import dev.logkv.server.lane.Lane;
 import dev.logkv.server.lane.LaneFactory;
+import dev.logkv.server.lane.LoadingBackend;
 import dev.logkv.server.lane.ShardThreads;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.node.Stores;
@@ -43,9 +43,7 @@ public final class Lanes {
 
     private final Node node;
     private final CommandTable commands;
-    private final Backend homeBackend;
     private final ShardThreads threads;
-    private final @Nullable LogKV store;
     private final @Nullable Leaders leaders;
     private final @Nullable Switchover switchover;
     private final Map<Integer, Shard> shards = new HashMap<>();
@@ -56,6 +54,11 @@ public final class Lanes {
 
     private final Set<Lane> detached = new HashSet<>();
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+    /** Null unless the lane of a loading server is to be replaced as soon as it is idle. */
+    private @Nullable Runnable endOfLoading;
+
+    private Backend homeBackend;
 
     // A restart replaces these.
     private LaneFactory factory;
@@ -77,7 +80,6 @@ public final class Lanes {
         this.node = node;
         this.commands = commands;
         this.homeBackend = homeBackend;
-        store = homeBackend.store();
         Cluster cluster = node.cluster();
         leaders = cluster == null ? null : new Leaders(cluster, node.clock());
 
@@ -115,6 +117,39 @@ public final class Lanes {
                 node.loop()
                         .scheduleWithFixedDelay(
                                 this::tick, interval, interval, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Replaces the home lane of a loading server with one that has the store. All connections stay
+     * open. Any thread may call this.
+     *
+     * @param backend its store must have the layout marker
+     * @param announce runs on the event loop, before any further request
+     */
+    public CompletableFuture<@Nullable Void> endLoading(Backend backend, Runnable announce) {
+        return CompletableFuture.runAsync(
+                () -> replaceHome(backend, announce), this::whenHomeHasStopped);
+    }
+
+    private void whenHomeHasStopped(Runnable action) {
+        node.loop()
+                .execute(
+                        () -> {
+                            endOfLoading = action;
+                            home.stop();
+                            home.scheduleRound();
+                        });
+    }
+
+    private void replaceHome(Backend backend, Runnable announce) {
+        Lane stoppedHome = home;
+        all.remove(stoppedHome);
+        factory.close();
+        homeBackend = backend;
+        createHome();
+        announce.run();
+        home.scheduleSweep();
+        stoppedHome.routeAgain();
     }
 
     /**
@@ -191,6 +226,11 @@ public final class Lanes {
         return stores.objectionToSplit();
     }
 
+    /** Returns whether this is a standalone server that has no store yet. */
+    boolean isLoading() {
+        return homeBackend instanceof LoadingBackend;
+    }
+
     boolean isStopRequested() {
         return stopRequested;
     }
@@ -212,7 +252,7 @@ public final class Lanes {
             return home;
         }
         if (readers == null) {
-            readers = factory.create(new EarlierState(home, store), home, _ -> {});
+            readers = factory.create(new EarlierState(home, homeBackend.store()), home, _ -> {});
         }
         return readers;
     }
@@ -305,6 +345,11 @@ public final class Lanes {
     }
 
     private void becameIdle(Lane lane) {
+        Runnable replacement = endOfLoading;
+        if (replacement != null) {
+            endOfLoading = null;
+            replacement.run();
+        }
         if (detached.remove(lane)) {
             all.remove(lane);
         }

@@ -4,6 +4,7 @@ import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.HANDSHAKE;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NEEDS_SESSION;
+import static dev.logkv.server.command.Flag.NEEDS_STORE;
 import static dev.logkv.server.command.Flag.NETWORK_ONLY;
 import static dev.logkv.server.command.Flag.NOT_QUEUED;
 import static dev.logkv.server.command.Flag.NO_AUTH;
@@ -66,7 +67,7 @@ public final class ConnectionCommands {
                 .runs(ConnectionCommands::select);
         group.connection("ping", -1, "[message]")
                 .noKeys()
-                .ordinary(FAST, WHILE_SUBSCRIBED, IN_SCRIPTS)
+                .ordinary(FAST, WHILE_SUBSCRIBED, IN_SCRIPTS, NEEDS_STORE)
                 .runs(self, ConnectionCommands::ping);
         group.connection("echo", 2, "message")
                 .noKeys()

@@ -194,7 +194,7 @@ public final class InfoCommand {
     }
 
     private void persistence(Report report) {
-        report.add("loading", 0);
+        report.add("loading", deployment.isLoading() ? 1 : 0);
         report.add("async_loading", 0);
         persistence.writeInfo(report);
         boolean canWrite =

@@ -50,13 +50,14 @@ public final class PersistenceCommands {
     }
 
     public static void declare(CommandTable table, Receiver<PersistenceCommands> self) {
-        Rows group = table.group(Group.SERVER);
+        Rows group = table.group(Group.SERVER, Flag.NEEDS_STORE);
         group.node("save", 1, "").noKeys().admin().runs(self, PersistenceCommands::save);
         group.node("bgsave", -1, "[SCHEDULE]")
                 .noKeys()
                 .admin()
                 .runs(self, PersistenceCommands::saveInBackground);
-        group.node("lastsave", 1, "")
+        table.group(Group.SERVER)
+                .node("lastsave", 1, "")
                 .noKeys()
                 .admin(Flag.FAST)
                 .runs(self, (commands, call) -> call.reply().integer(commands.savedSeconds));

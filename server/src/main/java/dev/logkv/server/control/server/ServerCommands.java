@@ -3,6 +3,7 @@ package dev.logkv.server.control.server;
 import static dev.logkv.server.command.Flag.FAST;
 import static dev.logkv.server.command.Flag.IN_SCRIPTS;
 import static dev.logkv.server.command.Flag.NAMES_LEADER;
+import static dev.logkv.server.command.Flag.NEEDS_STORE;
 import static dev.logkv.server.command.Flag.STATELESS;
 
 import dev.logkv.server.command.Call;
@@ -76,7 +77,7 @@ public final class ServerCommands {
                 .runs(self, ServerCommands::role);
         group.node("wait", 3, "numreplicas timeout")
                 .noKeys()
-                .ordinary(IN_SCRIPTS)
+                .ordinary(IN_SCRIPTS, NEEDS_STORE)
                 .about(Category.CONNECTION)
                 .runs(self, ServerCommands::waitForReplicas);
     }

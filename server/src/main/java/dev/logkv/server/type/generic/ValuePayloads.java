@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Converts between stored values and their form in {@code DUMP} and {@code RESTORE}. */
-final class ValuePayloads {
+public final class ValuePayloads {
     private static final String REPEATED = "a member is repeated";
 
     private ValuePayloads() {}
@@ -56,7 +56,7 @@ final class ValuePayloads {
     }
 
     /** Fills an absent key, which stays absent if all fields have expired. The caller saves it. */
-    static void restore(Item item, RdbElements value) {
+    public static void restore(Item item, RdbElements value) {
         require(!value.isVoid(), "a collection is empty");
         value.forEach(adder(item, value.shape()));
     }

@@ -1,0 +1,164 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.LogKV;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.OneLineLoggers;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.server.LogKVServer;
+import dev.logkv.server.ServerOptions;
+import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.resp.Text;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Loads Redis's functions and replays the commands of its append-only file, on a private server.
+ * That server's clock stands still, because a later command may extend a deadline that has passed
+ * by now.
+ */
+final class SavedCommands {
+    private final Destination target;
+    private final Writes writes;
+    private final AtomicLong clock;
+    private long commands;
+
+    private SavedCommands(Migration migration, AtomicLong clock) {
+        this.clock = clock;
+        target = migration.destination(null);
+        writes =
+                target.writes(
+                        (start, refusal) -> {
+                            throw CommandFailure.badInput(
+                                    "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
+                                            .formatted(Subject.quote(start), refusal.reason()));
+                        });
+    }
+
+    /** The commands of a file, which begin after a snapshot of some length. */
+    record Part(Path file, long offset) {}
+
+    /**
+     * Runs all commands, or throws. Returns their number.
+     *
+     * @param savedMillis the time of the snapshot that the store has
+     */
+    static long run(
+            LogKV store,
+            ServerOptions.Builder template,
+            long savedMillis,
+            List<byte[]> libraries,
+            List<Part> parts,
+            Streams streams) {
+        String password = UUID.randomUUID().toString();
+        var clock = new AtomicLong(savedMillis);
+        template.port(0).password(password).clock(() -> Instant.ofEpochMilli(clock.get()));
+        var all = new Databases(null, null, List.of());
+        OneLineLoggers.setThreadMuted(true); // the server would report its clock
+        try (LogKVServer server = LogKVServer.start(store, template.build());
+                var migration =
+                        new Migration(
+                                login(server, password),
+                                all,
+                                SavedData.TIMEOUT,
+                                false,
+                                streams,
+                                false)) {
+            var saved = new SavedCommands(migration, clock);
+            migration.run(() -> saved.load(libraries, parts));
+            return saved.commands;
+        } finally {
+            OneLineLoggers.setThreadMuted(false);
+        }
+    }
+
+    private static Login login(LogKVServer server, String password) {
+        String host = server.address().getAddress().getHostAddress();
+        return new Login(new Endpoint(host, server.address().getPort()), password);
+    }
+
+    private void load(List<byte[]> libraries, List<Part> parts) throws IOException {
+        new Libraries(target, false).copy(libraries);
+        if (target.report.hasProblems()) {
+            throw CommandFailure.badInput("cannot load all functions");
+        }
+        for (Part part : parts) {
+            if (!replay(part)) {
+                if (!part.equals(parts.getLast())) {
+                    throw CommandFailure.badInput(part.file() + " is truncated");
+                }
+                target.progress.warn(
+                        part.file()
+                                + " ends within a command or transaction; Redis skips that too");
+            }
+        }
+    }
+
+    private boolean replay(Part part) throws IOException {
+        try (FileChannel channel = FileChannel.open(part.file())) {
+            var input =
+                    new RespInput(Channels.newInputStream(channel.position(part.offset()))::read);
+            return replay(input, channel.size() - part.offset(), part.file());
+        }
+    }
+
+    /** Applies the complete commands and transactions, and returns whether that is all. */
+    private boolean replay(RespInput input, long length, Path file) throws IOException {
+        var pending = new ArrayList<Replicated>();
+        boolean isInTransaction = false;
+        long applied = 0;
+        target.progress.describe(() -> "replayed " + Report.count(commands, "command", "commands"));
+        while (input.position() < length) {
+            try {
+                String header = input.line();
+                if (!header.startsWith("#")) { // a timestamp
+                    pending.add(Replicated.read(header, input, ElementLimit.BYTES_MAX));
+                    String name = pending.getLast().name();
+                    isInTransaction =
+                            name.equals("MULTI") || (isInTransaction && !name.equals("EXEC"));
+                }
+            } catch (EOFException _) {
+                break;
+            } catch (CommandFailure _) {
+                throw CommandFailure.badInput(
+                        "%s is corrupt after %s; repair it with redis-check-aof"
+                                .formatted(file, Report.count(commands, "command", "commands")));
+            }
+            if (!isInTransaction) {
+                pending.forEach(this::apply);
+                pending.clear();
+                applied = input.position();
+            }
+        }
+        writes.flush();
+        return applied == length;
+    }
+
+    private void apply(Replicated command) {
+        ElementLimit.check(
+                command.isComplete()
+                        ? 0
+                        : Math.max(command.requestBytes(), ElementLimit.BYTES_MAX + 1));
+        if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
+            return; // the server has no other client
+        }
+        // A delivery cannot be in the future. Redis's clock had reached its time, too.
+        if (command.deliveryMillis() > clock.get()) {
+            writes.flush();
+            clock.set(command.deliveryMillis());
+        }
+        byte[] argument = command.word(Math.min(1, command.wordCount() - 1));
+        writes.add(
+                Text.bytes(command.name() + " " + Text.excerpt(argument)),
+                command.request(argument));
+        commands++;
+        target.progress.advance(0);
+    }
+}
