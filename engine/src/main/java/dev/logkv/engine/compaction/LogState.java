@@ -10,9 +10,15 @@ import dev.logkv.engine.log.SegmentSizes;
  * @param isEmpty whether it has no operations
  * @param sealedBytes the size of the segments that await flushing
  * @param mayRoll whether the log can continue in a new segment now
+ * @param quietFlushBytes see {@link SegmentSizes#quietFlush}
  */
 public record LogState(
-        long capacityBytes, long usedBytes, boolean isEmpty, long sealedBytes, boolean mayRoll) {
+        long capacityBytes,
+        long usedBytes,
+        boolean isEmpty,
+        long sealedBytes,
+        boolean mayRoll,
+        long quietFlushBytes) {
 
     /** Returns the idle time that is left until the active segment should be a short one. */
     public long untilShrinkMillis(long idleMillis) {

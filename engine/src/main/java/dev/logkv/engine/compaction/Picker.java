@@ -92,7 +92,8 @@ public final class Picker {
                                 && !pressure.isShort()
                                 && !log.isEmpty()
                                 && log.sealedBytes() == 0
-                                && log.usedBytes() >= log.flushBytesMin();
+                                && log.usedBytes()
+                                        >= Math.max(log.flushBytesMin(), log.quietFlushBytes());
         return log.mayRoll() && (isUseful || log.untilShrinkMillis(pressure.idleMillis()) == 0)
                 ? new Plan.Flush(!isUseful)
                 : new Plan.Nothing();

@@ -53,11 +53,13 @@ public interface Directory extends AutoCloseable {
     StoreFile open(String name) throws IOException;
 
     /**
-     * Opens a file for writes that are durable when they return.
+     * Opens a file for write calls from any thread.
      *
+     * @param isSynced whether each write is durable when it returns
      * @return null if that is not supported
      */
-    default @Nullable SyncedOutput openSynced(String name) throws IOException {
+    default @Nullable UninterruptibleOutput openOutput(String name, boolean isSynced)
+            throws IOException {
         return null;
     }
 

@@ -166,18 +166,20 @@ final class DiskDirectory implements Directory {
     }
 
     /**
-     * {@inheritDoc} Supported only on Linux; elsewhere {@code O_DSYNC} guarantees less than a full
-     * fsync.
+     * {@inheritDoc} Supported only on Linux. Elsewhere {@code O_DSYNC} guarantees less than a full
+     * fsync, and an unsynced write call has no advantage over a mapping.
      */
     @Override
-    public @Nullable SyncedOutput openSynced(String name) throws IOException {
+    public @Nullable UninterruptibleOutput openOutput(String name, boolean isSynced)
+            throws IOException {
         DirectoryLock held = lock;
         if (!DiskFile.IS_LINUX || held == null || !held.isForAnyThread()) {
             return null;
         }
         FullDevice.prepare();
         Path file = resolveToChange(name);
-        return Files.exists(file) ? new SyncedFile(this, file) : null; // never create the file
+        // Opening a missing file would create it.
+        return Files.exists(file) ? new DiskOutput(this, file, isSynced) : null;
     }
 
     @Override

@@ -96,7 +96,7 @@ final class DiskFile implements StoreFile {
     @Override
     public void allocate(long from, long to) throws IOException {
         for (long offset = from; offset < to; ) {
-            long count = Math.min(CALL_BYTES, to - offset);
+            long count = Math.min(FOLIO_BYTES - offset % FOLIO_BYTES, to - offset);
             write(offset, zeros().asSlice(0, count));
             offset += count;
         }
@@ -235,7 +235,7 @@ final class DiskFile implements StoreFile {
     private static MemorySegment zeros() {
         MemorySegment known = zeros;
         if (known == null) {
-            known = Arena.ofAuto().allocate(CALL_BYTES).asReadOnly();
+            known = Arena.ofAuto().allocate(FOLIO_BYTES).asReadOnly();
             zeros = known;
         }
         return known;

@@ -77,8 +77,9 @@ public record QuotaDirectory(Directory directory, Quota quota) implements Direct
     }
 
     @Override
-    public @Nullable SyncedOutput openSynced(String name) throws IOException {
-        return directory.openSynced(name);
+    public @Nullable UninterruptibleOutput openOutput(String name, boolean isSynced)
+            throws IOException {
+        return directory.openOutput(name, isSynced);
     }
 
     @Override

@@ -20,6 +20,13 @@ public interface StoreFile extends AutoCloseable {
      */
     int CALL_BYTES = 2 << 20;
 
+    /**
+     * The size of the writes with which {@link #allocate} zeros a file. Linux caches each write in
+     * one folio, and writes the whole folio back once a single byte has changed through a mapping.
+     * Smaller folios would need more page faults and system calls.
+     */
+    int FOLIO_BYTES = 64 << 10;
+
     /** Returns the name that the file was opened or created with. */
     String name();
 

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <p>There are two ways to append a record:
  *
  * <ul>
- *   <li><em>Buffered</em>: the record is copied into the mapping. It is then in the page cache and
- *       survives a process crash.
+ *   <li><em>Buffered</em>: the record is copied into the page cache, where it survives a process
+ *       crash. A burst of records goes through the mapping, and others with write calls; see {@link
+ *       BurstDetector}.
  *   <li><em>Staged</em>: the record is collected in a buffer, which {@link #writeStaged} writes to
  *       the file. Synced writes use this path. An mmap write followed by an fsync is much slower,
- *       because each fsync write-protects the page and writes back the whole of a huge page.
+ *       because each fsync write-protects the page and writes back its whole folio.
  * </ul>
  *
  * <p>Invariant: records reach the file in sequence number order. Nothing is buffered while a record
@@ -52,6 +53,8 @@ public final class Log {
     }
 
     private final RecordEncoder encoder = new RecordEncoder();
+    private final BurstDetector bursts = new BurstDetector();
+    private final SyncWatch syncWatch = new SyncWatch();
 
     /** Most bytes of staged records, excluding the zero terminator after the last one. */
     private final long stageBytes;
@@ -136,14 +139,14 @@ public final class Log {
     }
 
     /**
-     * Appends the started record through the mapping.
+     * Appends the started record, buffered.
      *
      * @param operations the number of operations in the record
      * @return the offset of its first operation in the active segment; the operations end at {@link
      *     Segment#usedBytes}
      */
-    public long append(int operations, long nowMillis) {
-        long offset = appendMapped(nowMillis);
+    public long append(int operations, long nowMillis) throws IOException {
+        long offset = appendBuffered(nowMillis);
         nextSequence += operations;
         END_POSITION.setRelease(this, active.endPosition());
         return offset + RecordFormat.HEADER_BYTES;
@@ -155,13 +158,15 @@ public final class Log {
         END_POSITION.setRelease(this, active.endPosition());
     }
 
-    private long appendMapped(long nowMillis) {
+    private long appendBuffered(long nowMillis) throws IOException {
         Segment segment = active;
         long durable = durablePosition;
+        long end = segment.endPosition() + encoder.recordBytes();
+        boolean isMapped = !segment.takesCalls() || bursts.isBurst(end, durable, nowMillis);
         long offset =
                 segment.append(
                         encoder,
-                        segment.bytes(),
+                        isMapped ? segment.bytes() : null,
                         segment.usedBytes(),
                         nextSequence,
                         nowMillis,
@@ -325,18 +330,18 @@ public final class Log {
     }
 
     /**
-     * Appends a mark through the mapping. A mark is a record without operations that only stores
-     * the durable position; it needs no fsync itself. It is skipped if no operation lacks a
-     * witness, or if its timestamp no longer fits the segment.
+     * Appends a buffered mark. A mark is a record without operations that only stores the durable
+     * position; it needs no fsync itself. It is skipped if no operation lacks a witness, or if its
+     * timestamp no longer fits the segment.
      *
      * @return whether the mark was appended
      */
-    public boolean appendMark(long nowMillis) {
+    public boolean appendMark(long nowMillis) throws IOException {
         encoder.startBatch(NO_OPERATIONS, 0);
         boolean wanted =
                 lacksWitness() && active.hasRoom(encoder.recordBytes(), nextSequence, nowMillis);
         if (wanted) {
-            appendMapped(nowMillis);
+            appendBuffered(nowMillis);
         }
         return wanted;
     }
@@ -425,6 +430,7 @@ public final class Log {
     /** Takes the maximum, since an fsync may finish after a later {@link #writeSynced}. */
     private synchronized void isDurableTo(long position) {
         durablePosition = Math.max(durablePosition, position);
+        syncWatch.wakeReaders();
     }
 
     /**
@@ -448,6 +454,11 @@ public final class Log {
         synchronized (sealedUnsynced) {
             sealedUnsynced.remove(sealed);
         }
+    }
+
+    /** Returns the watch that is notified when the durable position advances. */
+    public SyncWatch syncWatch() {
+        return syncWatch;
     }
 
     /** Returns the segment that receives appends. */

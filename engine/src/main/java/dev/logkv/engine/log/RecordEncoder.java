@@ -4,6 +4,7 @@ import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -60,7 +61,8 @@ public final class RecordEncoder {
     }
 
     private void makeRoom(long payloadBytes) {
-        long needed = Math.min(RecordFormat.HEADER_BYTES + payloadBytes, CHUNK_BYTES_MAX);
+        // The record's header and its terminator have the same length.
+        long needed = Math.min(2 * RecordFormat.HEADER_BYTES + payloadBytes, CHUNK_BYTES_MAX);
         if (needed > bytes.length) {
             bytes = new byte[(int) Math.clamp(2L * bytes.length, needed, CHUNK_BYTES_MAX)];
         }
@@ -91,15 +93,8 @@ public final class RecordEncoder {
             int sequenceDelta,
             int timeDelta,
             int durableDistance) {
-        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.LENGTH, (int) recordBytes());
-        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.SEQUENCE_DELTA, sequenceDelta);
-        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.TIME_DELTA, timeDelta);
-        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.DURABLE_DISTANCE, durableDistance);
-        int copied = Math.min(bodyBytes, bytes.length - encodedBytes);
-        System.arraycopy(body, 0, bytes, encodedBytes, copied);
+        int copied = encodeFirstChunk(sequenceDelta, timeDelta, durableDistance);
         int filled = encodedBytes + copied;
-        crc.reset();
-        crc.update(bytes, RecordFormat.LENGTH, filled - RecordFormat.LENGTH);
         int checksum;
         if (copied == bodyBytes) {
             checksum = checksum(crc.getValue(), seed, offset);
@@ -114,6 +109,37 @@ public final class RecordEncoder {
         }
         body = bytes;
         return checksum;
+    }
+
+    /**
+     * Like {@link #copyTo}, but leaves the record and a zero terminator in a private array. Both
+     * must fit into one chunk.
+     *
+     * @return that array, which is valid until the next record is started
+     */
+    byte[] encode(long seed, long offset, int sequenceDelta, int timeDelta, int durableDistance) {
+        int end = encodedBytes + encodeFirstChunk(sequenceDelta, timeDelta, durableDistance);
+        Layouts.U32_IN_ARRAY.set(
+                bytes, RecordFormat.CHECKSUM, checksum(crc.getValue(), seed, offset));
+        Arrays.fill(bytes, end, end + RecordFormat.HEADER_BYTES, (byte) 0);
+        body = bytes;
+        return bytes;
+    }
+
+    /**
+     * Fills the array with the header and as much of the body as fits, and starts the CRC with
+     * them. Returns the number of body bytes.
+     */
+    private int encodeFirstChunk(int sequenceDelta, int timeDelta, int durableDistance) {
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.LENGTH, (int) recordBytes());
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.SEQUENCE_DELTA, sequenceDelta);
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.TIME_DELTA, timeDelta);
+        Layouts.U32_IN_ARRAY.set(bytes, RecordFormat.DURABLE_DISTANCE, durableDistance);
+        int copied = Math.min(bodyBytes, bytes.length - encodedBytes);
+        System.arraycopy(body, 0, bytes, encodedBytes, copied);
+        crc.reset();
+        crc.update(bytes, RecordFormat.LENGTH, encodedBytes + copied - RecordFormat.LENGTH);
+        return copied;
     }
 
     private void copyRest(int copied, MemorySegment target, long targetOffset) {

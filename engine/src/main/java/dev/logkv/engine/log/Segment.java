@@ -6,7 +6,7 @@ import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.SyncedOutput;
+import dev.logkv.engine.fs.UninterruptibleOutput;
 import dev.logkv.engine.task.OutOfMemory;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -67,7 +67,16 @@ public final class Segment {
      * synced, and closed when the segment gets no more writes. Assigned only while synchronized on
      * this.
      */
-    private @Nullable SyncedOutput synced;
+    private @Nullable UninterruptibleOutput synced;
+
+    /**
+     * The output for the write calls of {@link #append}. It is opened, closed and guarded like
+     * {@link #synced}.
+     */
+    private @Nullable UninterruptibleOutput unsynced;
+
+    /** Whether opening {@link #unsynced} has been attempted. Guarded by this. */
+    private boolean isUnsyncedTried;
 
     /** Whether opening {@link #synced} has been attempted. Guarded by this. */
     private boolean isSyncedTried;
@@ -223,21 +232,23 @@ public final class Segment {
      *
      * @param target the mapping, or a buffer that is written to the file later. It needs room for a
      *     terminator of {@link RecordFormat#HEADER_BYTES} zeros after the record, or fewer at the
-     *     end of the segment
+     *     end of the segment. If it is null, the record is written with write calls, and must not
+     *     be longer than {@link BurstDetector#QUIET_BYTES_MAX}
      * @param targetOffset the record's offset in the target
      * @param durablePosition the log position up to which the log is known to be durable
      * @throws InternalError if a page of the mapping cannot be written; the segment is unchanged
+     * @throws IOException if a write call fails; the segment is unchanged
      */
     long append(
             RecordEncoder record,
-            MemorySegment target,
+            @Nullable MemorySegment target,
             long targetOffset,
             long sequence,
             long nowMillis,
-            long durablePosition) {
+            long durablePosition)
+            throws IOException {
         long offset = usedBytes;
         lastTimeDelta = Math.max(lastTimeDelta, nowMillis - createdMillis);
-        long distance = basePosition + offset - durablePosition;
         long length = record.recordBytes();
         int markBytes = endMarkBytes(offset + length);
         if (offset + length + markBytes > takenBytes) {
@@ -255,42 +266,80 @@ public final class Segment {
             } while (page < offset + length + markBytes);
             MappedReads.settle();
         }
+        int sequenceDelta = (int) (sequence - firstSequence);
+        int timeDelta = (int) lastTimeDelta;
+        int distance =
+                isInReach(durablePosition)
+                        ? (int) (basePosition + offset - durablePosition)
+                        : RecordFormat.DURABLE_UNKNOWN;
         int checksum;
         try {
-            // The terminator goes first, so that the record never exists without it. It hides the
-            // stale bytes of a recycled file.
-            long end = targetOffset + length;
-            if (markBytes == RecordFormat.HEADER_BYTES) {
-                target.set(Layouts.U64, end, 0);
-                target.set(Layouts.U64, end + Long.BYTES, 0);
-                target.set(Layouts.U32, end + 2 * Long.BYTES, 0);
+            if (target == null) {
+                byte[] encoded = record.encode(seed, offset, sequenceDelta, timeDelta, distance);
+                checksum = writeByCalls(offset, encoded, (int) length + markBytes);
             } else {
-                target.asSlice(end, markBytes).copyFrom(MemorySegment.ofArray(new byte[markBytes]));
+                // The terminator goes first, so that the record never exists without it. It hides
+                // the stale bytes of a recycled file.
+                long end = targetOffset + length;
+                if (markBytes == RecordFormat.HEADER_BYTES) {
+                    target.set(Layouts.U64, end, 0);
+                    target.set(Layouts.U64, end + Long.BYTES, 0);
+                    target.set(Layouts.U32, end + 2 * Long.BYTES, 0);
+                } else {
+                    target.asSlice(end, markBytes)
+                            .copyFrom(MemorySegment.ofArray(new byte[markBytes]));
+                }
+                checksum =
+                        record.copyTo(
+                                target,
+                                targetOffset,
+                                seed,
+                                offset,
+                                sequenceDelta,
+                                timeDelta,
+                                distance);
             }
-            checksum =
-                    record.copyTo(
-                            target,
-                            targetOffset,
-                            seed,
-                            offset,
-                            (int) (sequence - firstSequence),
-                            (int) lastTimeDelta,
-                            distance < RecordFormat.DELTA_MAX
-                                    ? (int) distance
-                                    : RecordFormat.DURABLE_UNKNOWN);
             MappedReads.settle();
-        } catch (InternalError fault) {
-            // A page was written back in between, and there is no space to dirty it again.
-            if (isMapped) {
+        } catch (IOException | InternalError failure) {
+            // A write call has failed. Or a mapped page was written back in between, and there is
+            // no
+            // space to dirty it again.
+            if (isMapped || target == null) {
                 MappedStores.clear(bytes, offset, offset + length + markBytes);
                 checkCleared(bytes.get(Layouts.U32, offset + RecordFormat.LENGTH));
                 MappedReads.settle();
             }
-            throw fault;
+            throw failure;
         }
         USED_BYTES.setRelease(this, offset + length);
         lastChecksum = checksum; // nothing can fail between these two assignments
         return offset;
+    }
+
+    /** Returns whether {@link #append} can use write calls. */
+    boolean takesCalls() {
+        return unsynced != null;
+    }
+
+    /**
+     * Writes an encoded record and its terminator to the file, and returns the record's checksum.
+     * The first page is written last, as in {@link #write}, so the record is never complete without
+     * its terminator.
+     */
+    private int writeByCalls(long offset, byte[] encoded, int count) throws IOException {
+        UninterruptibleOutput output = Objects.requireNonNull(unsynced);
+        int first = (int) bytesInFirstPage(offset, count);
+        if (first < count) {
+            output.write(offset + first, encoded, first, count - first);
+        }
+        output.write(offset, encoded, 0, first);
+        // The output was opened by name, so check that it has written to the mapped file.
+        int checksum = bytes.get(Layouts.U32, offset + RecordFormat.CHECKSUM);
+        MappedReads.settle();
+        if (checksum != (int) Layouts.U32_IN_ARRAY.get(encoded, RecordFormat.CHECKSUM)) {
+            throw new IOException(name() + " was replaced while the store is open");
+        }
+        return checksum;
     }
 
     /**
@@ -380,11 +429,26 @@ public final class Segment {
      */
     void write(long offset, MemorySegment buffer, long bytes) throws IOException {
         long all = bytes + endMarkBytes(offset + bytes);
-        long first = Math.min(all, MappedStores.PAGE_BYTES - offset % MappedStores.PAGE_BYTES);
+        long first = bytesInFirstPage(offset, all);
         if (first < all) {
             file.write(offset + first, buffer.asSlice(first, all - first));
         }
         file.write(offset, buffer.asSlice(0, first));
+    }
+
+    private static long bytesInFirstPage(long offset, long bytes) {
+        return Math.min(bytes, MappedStores.PAGE_BYTES - offset % MappedStores.PAGE_BYTES);
+    }
+
+    /**
+     * Enables the write calls of {@link #append} if the platform supports it. Requires the write
+     * lock. Engine threads only.
+     */
+    public synchronized void openUnsynced(Directory directory) throws IOException {
+        if (!isUnsyncedTried) {
+            isUnsyncedTried = true;
+            unsynced = directory.openOutput(name(), false);
+        }
     }
 
     /**
@@ -395,7 +459,7 @@ public final class Segment {
     public synchronized void openSynced(Directory directory) throws IOException {
         if (syncedBytes > 0 && !isSyncedTried) {
             isSyncedTried = true;
-            synced = directory.openSynced(name());
+            synced = directory.openOutput(name(), true);
         }
     }
 
@@ -416,8 +480,8 @@ public final class Segment {
      */
     void writeSynced(long offset, MemorySegment buffer, long bytes) throws IOException {
         long all = bytes + endMarkBytes(offset + bytes);
-        Objects.requireNonNull(synced)
-                .write(offset, buffer.asSlice(0, all).toArray(ValueLayout.JAVA_BYTE));
+        byte[] records = buffer.asSlice(0, all).toArray(ValueLayout.JAVA_BYTE);
+        Objects.requireNonNull(synced).write(offset, records, 0, records.length);
     }
 
     /** Removes the segment's pages from the process's resident set until they are next accessed. */
@@ -477,8 +541,10 @@ public final class Segment {
 
     private void closeFiles() throws IOException {
         prefaultGuard.end();
-        try (SyncedOutput ignored = synced) {
+        try (UninterruptibleOutput ignored = synced;
+                UninterruptibleOutput unused = unsynced) {
             synced = null;
+            unsynced = null;
             file.close();
         }
     }

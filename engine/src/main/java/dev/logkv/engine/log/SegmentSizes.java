@@ -4,9 +4,10 @@ package dev.logkv.engine.log;
  * Chooses the size of the next log segment.
  *
  * <p>The first segment is small, so a small store uses little space and opens quickly. Later ones
- * grow up to {@link dev.logkv.Options#segmentBytes}, because each segment costs several fsyncs. On
- * a small disk a segment is limited to a small fraction of the space, since both new writes and the
- * next flush need a segment's worth at a time.
+ * grow up to {@link dev.logkv.Options#segmentBytes}, because each segment costs several fsyncs. A
+ * slow writer keeps small segments, because the zeros of a new file reach the disk even if the file
+ * is flushed before it is full. On a small disk a segment is limited to a small fraction of the
+ * space, since both new writes and the next flush need a segment's worth at a time.
  */
 public final class SegmentSizes {
 
@@ -25,7 +26,39 @@ public final class SegmentSizes {
     /** A segment is oversized if at least its capacity divided by this is unused. */
     private static final int UNUSED_PART = 4;
 
+    /** A segment is no larger than what the writer appends in this time. */
+    private static final long FILL_SECONDS = 60;
+
+    /**
+     * A flush is worthwhile once the log has the store's size divided by this. With smaller
+     * flushes, the limits on the number of runs would cause additional compactions of the whole
+     * store.
+     */
+    private static final int PART_OF_STORE = 512;
+
+    /** A small store's flush waits for no more than the longest segment divided by this. */
+    private static final int PART_OF_LONGEST = 8;
+
     private SegmentSizes() {}
+
+    /**
+     * Returns how many bytes the log of a quiet store collects before it is flushed.
+     *
+     * @param bytesMax the length of the longest segment
+     */
+    public static long quietFlush(long storeBytes, long bytesMax) {
+        long least = Math.min(SECOND_BYTES, bytesMax / PART_OF_LONGEST);
+        return Math.max(least, Long.highestOneBit(storeBytes / PART_OF_STORE));
+    }
+
+    /**
+     * Returns the largest segment for a write rate. At a low rate, it is full by the time that a
+     * {@linkplain #quietFlush flush is due}.
+     */
+    public static long forRate(long bytesPerSecond, long storeBytes) {
+        long bytes = Math.max(bytesPerSecond * FILL_SECONDS, storeBytes / PART_OF_STORE);
+        return Math.max(SECOND_BYTES, Long.highestOneBit(bytes));
+    }
 
     /** Returns whether a segment that will not fill up wastes enough space to be replaced. */
     public static boolean isOversized(long capacity, long usedBytes) {

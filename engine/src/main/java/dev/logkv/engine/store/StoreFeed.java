@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,14 @@ final class StoreFeed implements ChangeFeed {
     /** The initial polling interval in milliseconds; it doubles while no batch arrives. */
     private static final long POLL_MILLIS_MIN = 1;
 
+    /** The longest interval while the writer is another process, which cannot wake the feed. */
     private static final long POLL_MILLIS_MAX = 20;
+
+    /**
+     * The longest interval while this process is the writer. Each of its fsyncs wakes the feed, and
+     * restarts the short intervals, because a batch or a bulk load becomes visible only afterwards.
+     */
+    private static final long IDLE_POLL_MILLIS_MAX = 2_000;
 
     /** The cap on the timeout of one call: a year. */
     private static final Duration PATIENCE_MAX = Duration.ofDays(365);
@@ -245,14 +253,17 @@ final class StoreFeed implements ChangeFeed {
     public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + min(timeout, PATIENCE_MAX).toNanos();
         long pause = POLL_MILLIS_MIN;
+        long pauseMax = storeReader == null ? IDLE_POLL_MILLIS_MAX : POLL_MILLIS_MAX;
         while (true) {
+            CountDownLatch synced = parts.writePath().syncWatch().next();
             ChangeBatch batch = poll();
             long left = end - System.nanoTime();
             if (batch != null || left <= 0) {
                 return deliver(batch);
             }
-            Thread.sleep(Math.min(pause, TimeUnit.NANOSECONDS.toMillis(left) + 1));
-            pause = Math.min(2 * pause, POLL_MILLIS_MAX);
+            long millis = Math.min(pause, TimeUnit.NANOSECONDS.toMillis(left) + 1);
+            boolean isWoken = synced.await(millis, TimeUnit.MILLISECONDS);
+            pause = isWoken ? POLL_MILLIS_MIN : Math.min(2 * pause, pauseMax);
         }
     }
 
@@ -359,6 +370,7 @@ final class StoreFeed implements ChangeFeed {
             return;
         }
         isClosed = true;
+        parts.writePath().syncWatch().wakeReaders();
         if (snapshot != null) {
             snapshot.close();
         }

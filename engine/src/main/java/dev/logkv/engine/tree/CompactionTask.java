@@ -17,6 +17,7 @@ import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.log.Segment;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Events;
@@ -254,7 +255,9 @@ public final class CompactionTask implements Task {
                         segment.usedBytes(),
                         view.active().entries() == 0,
                         view.sealedBytes(),
-                        mayRoll),
+                        mayRoll,
+                        SegmentSizes.quietFlush(
+                                context.diskBudget().storeBytes(), pressure.segmentBytes())),
                 manual == null ? ManualCompaction.NONE : manual.backlog(),
                 Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
                 scans() - compactedScans,

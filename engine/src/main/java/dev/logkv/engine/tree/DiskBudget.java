@@ -190,6 +190,11 @@ public final class DiskBudget implements SegmentSupply.Space {
     }
 
     @Override
+    public long segmentBytesAt(long bytesPerSecond) {
+        return SegmentSizes.forRate(bytesPerSecond, storeBytes());
+    }
+
+    @Override
     public long leastSegmentBytes() {
         return SegmentSizes.least(options.segmentBytes());
     }

@@ -185,7 +185,7 @@ public final class ActiveSegment {
         }
         if (used >= prepareAt) {
             prepareAt = Long.MAX_VALUE;
-            supply.expectEntries(memtable.get(), used);
+            supply.measure(active, memtable.get(), clock.millis());
             supply.prepareAhead(syncedWrites > syncedWritesBefore);
             syncedWritesBefore = syncedWrites;
             compaction.send();
@@ -447,7 +447,7 @@ public final class ActiveSegment {
      */
     private void roll(Purpose purpose, long now) {
         long began = System.nanoTime();
-        supply.expectEntries(memtable.get(), log.active().usedBytes());
+        supply.measure(log.active(), memtable.get(), now);
         SegmentSupply.Ready next =
                 supply.take(
                         purpose == Purpose.FLUSH || purpose == Purpose.IDLE

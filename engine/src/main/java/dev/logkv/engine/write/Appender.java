@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The disk is healthy in that case, and the write can be rolled back:
  *
  * <ul>
- *   <li>A buffered record claims the space for all its pages before it is copied, so none of it is
- *       in the log.
+ *   <li>A buffered record is never complete in the file unless all its pages have space, and its
+ *       parts are erased.
  *   <li>A group of synced writes may be partly in the file. It is erased and the erasure is fsynced
  *       before any writer gets the error. Otherwise a power loss could bring back a rejected write.
  * </ul>
@@ -73,7 +73,7 @@ public final class Appender {
      *     {@link LogKVException.Io} if the log is now poisoned
      */
     LogKVException refused(Throwable failure) {
-        return refusedOr("a memory-mapped write to the log failed", failure, log::tryRoom);
+        return refusedOr("a buffered write to the log failed", failure, log::tryRoom);
     }
 
     /**
@@ -152,6 +152,18 @@ public final class Appender {
         }
         syncs.incrementAndGet();
         event.ended(bytes, 0);
+    }
+
+    /**
+     * Lets the active segment take buffered records with write calls. A segment that is never
+     * fsynced does not need them. Engine threads only.
+     */
+    void prepareCalls() {
+        try {
+            log.active().openUnsynced(directory);
+        } catch (IOException e) {
+            // Records keep going through the mapping.
+        }
     }
 
     /** Enables {@link #appendAlone} for the active segment after an fsync. Engine threads only. */
@@ -321,11 +333,11 @@ public final class Appender {
     boolean mark(long nowMillis) {
         try {
             return log.appendMark(nowMillis);
-        } catch (InternalError e) {
+        } catch (IOException | InternalError e) {
             if (isOutOfSpace(e, log::tryRoom)) {
                 return false;
             }
-            throw e;
+            throw poison("a write to the log failed", e);
         }
     }
 

@@ -11,7 +11,7 @@ import dev.logkv.engine.task.Scheduler;
  * take 100 ms on a busy disk. This class takes that wait off the write path.
  *
  * <p>A prefaulted page may be written to disk twice. So pages are prefaulted only for buffered
- * writers, and only as far as they will reach soon. Not thread-safe.
+ * writers that are not slow, and only as far as they will reach soon. Not thread-safe.
  */
 public final class PagePrefaulter {
 
@@ -23,6 +23,9 @@ public final class PagePrefaulter {
 
     /** The prefault distance, as the time that the writer needs to cover it. */
     private static final long AHEAD_MILLIS = 150;
+
+    /** A slower writer is not worth writing its pages twice. */
+    private static final long BYTES_PER_MILLI_MIN = 256;
 
     private final Log log;
     private final SegmentSupply supply;
@@ -66,6 +69,7 @@ public final class PagePrefaulter {
         Segment active = log.active();
         long end = endOf(active);
         long now = scheduler.millis();
+        boolean isSlow = end - position < BYTES_PER_MILLI_MIN * (now - millis);
         long ahead = bytesAhead(end - position, now - millis);
         position = end;
         millis = now;
@@ -80,7 +84,9 @@ public final class PagePrefaulter {
             done = 0;
             doneNext = 0;
         }
-        touch(active, end - active.header().basePosition(), ahead);
+        if (!isSlow) {
+            touch(active, end - active.header().basePosition(), ahead);
+        }
     }
 
     private void touch(Segment active, long used, long ahead) {

@@ -24,13 +24,19 @@ final class SegmentMaker {
      *
      * @param bytes the length of the active segment, or of an earlier one if the active one is
      *     atypical
+     * @param bytesPerSecond the write rate
      * @param bytesPerEntry the average number of log bytes per entry
      * @param heapBytesPerEntry the average heap memory per entry, which range deletions and scans
      *     add to a memtable
      * @param filled whether to write the new segment's zeros to disk, because writes are being
      *     synced
      */
-    record Usual(long bytes, double bytesPerEntry, double heapBytesPerEntry, boolean filled) {}
+    record Usual(
+            long bytes,
+            long bytesPerSecond,
+            double bytesPerEntry,
+            double heapBytesPerEntry,
+            boolean filled) {}
 
     @FunctionalInterface
     private interface Maker {
@@ -104,7 +110,12 @@ final class SegmentMaker {
         long indexed = (long) (entriesMax(usual) / EXPECTED_MORE * usual.bytesPerEntry());
         // Lengths are powers of two, as elsewhere, so that files can be recycled.
         long longest = Math.max(Long.highestOneBit(indexed), space.leastSegmentBytes());
-        return Math.min(space.fullSegmentBytes(usual.bytes()), longest);
+        return forRate(Math.min(space.fullSegmentBytes(usual.bytes()), longest), usual);
+    }
+
+    /** Reduces a segment length to the maximum for the write rate. */
+    private long forRate(long bytes, Usual usual) {
+        return Math.min(bytes, space.segmentBytesAt(usual.bytesPerSecond()));
     }
 
     /**
@@ -129,7 +140,7 @@ final class SegmentMaker {
         long length =
                 switch (purpose) {
                     case IDLE -> space.sealedSegmentBytes(SegmentSizes.FIRST_BYTES);
-                    case FLUSH -> space.sealedSegmentBytes(usual.bytes());
+                    case FLUSH -> forRate(space.sealedSegmentBytes(usual.bytes()), usual);
                     case WRITES, DELETIONS, RANGE_DELETIONS -> fullSegmentBytes(usual);
                 };
         return Math.max(length, capacity);

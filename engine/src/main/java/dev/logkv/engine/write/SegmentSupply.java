@@ -4,6 +4,7 @@ import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.BlankSegment;
+import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.SegmentFactory;
@@ -78,6 +79,9 @@ public final class SegmentSupply implements Task {
         /** Returns the length of a segment whose predecessor was sealed with little data. */
         long sealedSegmentBytes(long previousBytes) throws IOException;
 
+        /** Returns the maximum length of a segment at a write rate. */
+        long segmentBytesAt(long bytesPerSecond);
+
         /** Returns the minimum length of a segment that receives writes. */
         long leastSegmentBytes();
 
@@ -130,6 +134,9 @@ public final class SegmentSupply implements Task {
     /** The average of {@link Memtable#heapBytes} per entry. */
     private double heapBytesPerEntry;
 
+    /** The average write rate in the active segment; assumed to be high until it is measured. */
+    private long bytesPerSecond = Integer.MAX_VALUE;
+
     private @Nullable Throwable abandoned;
 
     /**
@@ -178,10 +185,18 @@ public final class SegmentSupply implements Task {
         signal.send();
     }
 
-    /** Updates the average entry sizes, from which the next segment and memtable are sized. */
-    synchronized void expectEntries(Memtable memtable, long logBytes) {
+    /**
+     * Updates the average entry sizes and the write rate, from which the next segment and memtable
+     * are sized.
+     *
+     * @param memtable the memtable of the active segment
+     */
+    synchronized void measure(Segment active, Memtable memtable, long nowMillis) {
+        long logBytes = active.usedBytes();
         long entries = memtable.entries();
         if (entries > 0) {
+            long millis = nowMillis - active.header().createdMillis();
+            bytesPerSecond = millis > 0 ? logBytes * 1_000 / millis : Integer.MAX_VALUE;
             bytesPerEntry = (double) logBytes / entries;
             heapBytesPerEntry = (double) memtable.heapBytes() / entries;
         }
@@ -442,7 +457,8 @@ public final class SegmentSupply implements Task {
 
     /** Returns the current sizing inputs. The caller holds this object's monitor. */
     private SegmentMaker.Usual usual() {
-        return new SegmentMaker.Usual(activeBytes, bytesPerEntry, heapBytesPerEntry, filled);
+        return new SegmentMaker.Usual(
+                activeBytes, bytesPerSecond, bytesPerEntry, heapBytesPerEntry, filled);
     }
 
     /** Returns the size in bytes of the prepared segment plus the spare file kept for recycling. */

@@ -5,6 +5,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.log.Segment;
+import dev.logkv.engine.log.SyncWatch;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Stall;
@@ -233,6 +234,7 @@ public final class WritePath {
      */
     public void close() {
         health.close();
+        log.syncWatch().wakeReaders();
         lock.lock();
         try {
             // Acquiring the lock proves that the last write has ended.
@@ -241,11 +243,15 @@ public final class WritePath {
         }
     }
 
-    /** Appends a mark if the last fsync has no witness yet, see {@link Appender#mark}. */
+    /**
+     * Appends a mark if the last fsync has no witness yet, see {@link Appender#mark}. From now on,
+     * the active segment takes records with write calls, beginning with that mark.
+     */
     void leaveWitness() {
         lock.lock();
         try {
             memtable.checkWritable();
+            appender.prepareCalls();
             if (log.lacksWitness()) {
                 long end = log.active().endPosition();
                 memtable.change(
@@ -349,6 +355,11 @@ public final class WritePath {
     /** Returns the log position up to which the log is durable. */
     public long durablePosition() {
         return log.durablePosition();
+    }
+
+    /** See {@link Log#syncWatch}. */
+    public SyncWatch syncWatch() {
+        return log.syncWatch();
     }
 
     public long unsyncedBytes() {

@@ -241,7 +241,7 @@ class DirectoryLockTest {
             MemorySegment bytes = arena.allocate(8);
             file.write(0, bytes);
             file.fsync();
-            SyncedOutput synced = directory.openSynced("a");
+            UninterruptibleOutput synced = directory.openOutput("a", true);
             assertThatThrownBy(
                             () -> {
                                 loss.call();
@@ -261,7 +261,7 @@ class DirectoryLockTest {
                                     () -> directory.delete("a"),
                                     directory::sync));
             if (synced != null) {
-                changes.add(() -> synced.write(0, new byte[8]));
+                changes.add(() -> synced.write(0, new byte[8], 0, 8));
             }
             assertThat(changes)
                     .allSatisfy(

@@ -18,6 +18,9 @@ public final class CrashWorkloads {
     /** Only one seed in this many has the workload with megabyte segments, which is slow. */
     private static final int SHRINKS_ONE_IN = 7;
 
+    /** The name of the workload whose buffered records are mostly appended with write calls. */
+    public static final String TRICKLE = "a trickle of puts";
+
     private final WorkloadScript script;
 
     private CrashWorkloads(long seed) {
@@ -63,7 +66,8 @@ public final class CrashWorkloads {
                 workloads(seed).groups(),
                 workloads(seed).buckets(),
                 workloads(seed).reopens(),
-                workloads(seed).backgroundSync());
+                workloads(seed).backgroundSync(),
+                workloads(seed).trickle());
     }
 
     private static CrashWorkloads workloads(long seed) {
@@ -222,5 +226,19 @@ public final class CrashWorkloads {
             script.add(new StoreAction.Pass(script.number(0, 300)));
         }
         return script.workload("background syncs", 8 << 10, 100, 15, 64);
+    }
+
+    /**
+     * After a segment's first sync, buffered records are appended with write calls. Some of them
+     * span two pages, and the later segments are recycled, so they have stale bytes.
+     */
+    private CrashWorkload trickle() {
+        for (int i = 0; i < 4; i++) {
+            script.put(BUFFERED, 10, 700);
+            script.add(new StoreAction.Sync());
+            script.putAll(3, BUFFERED, 1200, 2200);
+            script.add(new StoreAction.Flush());
+        }
+        return script.workload(TRICKLE, 8 << 10, 0, 12, 64);
     }
 }

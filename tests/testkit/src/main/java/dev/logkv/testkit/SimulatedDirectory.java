@@ -6,7 +6,7 @@ import dev.logkv.engine.fs.FileStamp;
 import dev.logkv.engine.fs.NamedLock;
 import dev.logkv.engine.fs.PositionalReader;
 import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.SyncedOutput;
+import dev.logkv.engine.fs.UninterruptibleOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -75,13 +75,15 @@ final class SimulatedDirectory implements Directory {
 
     /** {@inheritDoc} Its writes do not make memory-mapped stores durable. */
     @Override
-    public SyncedOutput openSynced(String name) throws IOException {
+    public UninterruptibleOutput openOutput(String name, boolean isSynced) throws IOException {
         SimulatedFile file = (SimulatedFile) open(name);
-        return new SyncedOutput() {
+        return new UninterruptibleOutput() {
             @Override
-            public void write(long offset, byte[] bytes) throws IOException {
-                file.write(offset, MemorySegment.ofArray(bytes));
-                file.fsyncCalls();
+            public void write(long offset, byte[] bytes, int from, int count) throws IOException {
+                file.write(offset, MemorySegment.ofArray(bytes).asSlice(from, count));
+                if (isSynced) {
+                    file.fsyncCalls();
+                }
             }
 
             @Override

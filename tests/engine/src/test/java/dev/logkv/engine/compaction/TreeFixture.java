@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class TreeFixture implements AutoCloseable {
 
     /** A log that needs no maintenance. */
-    static final LogState NO_LOG = new LogState(0, 0, true, 0, false);
+    static final LogState NO_LOG = new LogState(0, 0, true, 0, false, 0);
 
     static final int TABLE_BYTES = 4 << 10;
     static final int STEP_BYTES = 2 * TABLE_BYTES;

@@ -81,12 +81,16 @@ public final class AnchoredLog implements LogSink, AutoCloseable {
     }
 
     /** Appends {@code count} records of one put each. */
-    public void append(int count) {
+    public void append(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             log.startOperation(
                     OperationKind.PUT, 1, new byte[] {(byte) i}, new byte[100], Operation.NEVER);
             log.append(1, MILLIS);
         }
+    }
+
+    SyncWatch syncWatch() {
+        return log.syncWatch();
     }
 
     /** Rolls to the next segment and returns the anchor of a log that starts there. */

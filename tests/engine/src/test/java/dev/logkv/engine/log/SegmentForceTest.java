@@ -1,5 +1,6 @@
 package dev.logkv.engine.log;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +19,20 @@ import org.junit.jupiter.api.Test;
 class SegmentForceTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+
+    @Test
+    void fsync_wakesOnlyTheReadersThatWaitAlready() throws IOException {
+        try (AnchoredLog log = AnchoredLog.open(fs, LogAnchor.FIRST)) {
+            CountDownLatch earlier = log.syncWatch().next();
+            log.append(3);
+            assertThat(earlier.getCount()).isOne();
+
+            log.fsync();
+
+            assertThat(earlier.getCount()).isZero();
+            assertThat(log.syncWatch().next().getCount()).isOne();
+        }
+    }
 
     @Test
     void force_thatFailedOnce_failsForEverybody() throws IOException {

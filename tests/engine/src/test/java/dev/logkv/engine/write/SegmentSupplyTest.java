@@ -152,6 +152,11 @@ class SegmentSupplyTest {
         }
 
         @Override
+        public long segmentBytesAt(long bytesPerSecond) {
+            return SEGMENT_BYTES;
+        }
+
+        @Override
         public long leastSegmentBytes() {
             return SEGMENT_BYTES;
         }

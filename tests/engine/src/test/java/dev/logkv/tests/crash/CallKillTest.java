@@ -50,6 +50,9 @@ class CallKillTest {
     /** Kills at one call in this many, so that a default run starts only a few JVMs. */
     private static final int STRIDE = Effort.of(80, 32);
 
+    /** The last calls of the trickle, which write to a recycled segment. */
+    private static final int KILLED_WRITES = 5;
+
     private static final List<String> OPTIONS = List.of("-XX:-UsePerfData");
 
     @TempDir Path directory;
@@ -83,6 +86,24 @@ class CallKillTest {
             plans.add(new Plan(rehearsal, calls.get(n), n));
         }
         SeededCases.of(ignored -> plans).run(started -> started >= plans.size(), this::kill);
+    }
+
+    /** Kills before the write calls to the log, which include both halves of a longer record. */
+    @Test
+    @Tag("long")
+    void kill_atAWriteCallOfARecord_losesNothingThatWasAcknowledged() throws IOException {
+        SimulatedRun rehearsal =
+                SimulatedRun.of(CrashWorkloads.named(CrashWorkloads.TRICKLE, SEED));
+        List<Call> calls = doToTheEnd(rehearsal);
+        List<Plan> plans = new ArrayList<>();
+        for (int n = 0; n < calls.size(); n++) {
+            Call call = calls.get(n);
+            if (call.name().equals("write") && !call.text().startsWith("1, ")) {
+                plans.add(new Plan(rehearsal, call, n));
+            }
+        }
+        assertThat(plans).hasSizeGreaterThan(KILLED_WRITES);
+        plans.subList(plans.size() - KILLED_WRITES, plans.size()).forEach(this::kill);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Effort;
 import dev.logkv.build.Needs;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;
@@ -74,6 +75,18 @@ class PowerLossTest {
         }
         System.out.printf(Locale.ROOT, "real file systems that lost power, by fault: %s\n", faults);
         assertThat(faults).containsOnlyKeys(LossyDisk.Fault.values());
+    }
+
+    @Test
+    @Tag("long")
+    void recovery_ofRecordsFromWriteCalls_keepsThePromises() throws IOException {
+        SimulatedRun rehearsal =
+                SimulatedRun.of(CrashWorkloads.named(CrashWorkloads.TRICKLE, SEED));
+        try (LossyDevice device = LossyDevice.mount(directory.resolve("mount"));
+                ChildJvm writer = ChildJvm.start(WorkloadWriter.class, List.of())) {
+            sweep(device, writer, rehearsal, Set.of(LossyDisk.Fault.POWER), Effort.of(8, 1));
+        }
+        assertThat(faults).containsKey(LossyDisk.Fault.POWER);
     }
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.NamedLock;
 import dev.logkv.engine.fs.NamedLock.Mode;
 import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.SyncedOutput;
+import dev.logkv.engine.fs.UninterruptibleOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The contract tests that every implementation of the engine's {@link FileSystem} must pass: files,
@@ -394,15 +396,17 @@ abstract class FileSystemContract {
         second.close();
     }
 
-    @Test
-    void openSynced_onAnInterruptedThread_writesAndClosesNothing() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void openOutput_onAnInterruptedThread_writesAndClosesNothing(boolean isSynced)
+            throws IOException {
         directory.lock();
         createWith("f", "0123456789");
-        try (SyncedOutput output = directory.openSynced("f")) {
+        try (UninterruptibleOutput output = directory.openOutput("f", isSynced)) {
             assumeTrue(output != null);
             Thread.currentThread().interrupt();
-            output.write(3, new byte[] {'a', 'b'});
-            output.write(8, new byte[] {'c', 'd'});
+            output.write(3, new byte[] {'a', 'b'}, 0, 2);
+            output.write(8, new byte[] {'x', 'c', 'd', 'x'}, 1, 2);
             assertThat(Thread.interrupted()).isTrue();
         }
         assertThat(contentOf("f")).isEqualTo("012ab567cd");

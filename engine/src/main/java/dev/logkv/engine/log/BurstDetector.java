@@ -1,0 +1,54 @@
+package dev.logkv.engine.log;
+
+/**
+ * Decides whether a buffered record is part of a burst, and so is appended through the mapping
+ * instead of with a write call.
+ *
+ * <p>A write call takes about ten times as long as a small append through the mapping, but the next
+ * fsync writes only the pages that the call has changed. A write through the mapping dirties a
+ * whole folio, the kernel's unit of up to {@link dev.logkv.engine.fs.StoreFile#FOLIO_BYTES}. So the
+ * records after an fsync use write calls until they are large enough together to outweigh a folio,
+ * or arrive so fast that the calls would slow the writer down. The burst then lasts until the next
+ * fsync.
+ *
+ * <p>Not thread-safe; guarded by the write lock.
+ */
+final class BurstDetector {
+
+    /**
+     * The most unsynced bytes that are appended with write calls. It is about two folios, and a
+     * record of this length still fits into the encoder's array together with its terminator.
+     */
+    static final int QUIET_BYTES_MAX = RecordEncoder.CHUNK_BYTES_MAX - RecordFormat.HEADER_BYTES;
+
+    /** The most write calls in one millisecond, of which they take about a fifth. */
+    static final int CALLS_PER_MILLI_MAX = 64;
+
+    /** The log's durable position when a writer last exceeded the rate limit, or -1. */
+    private long burstPosition = -1;
+
+    /** The millisecond of the last write call, and the number of calls in it. */
+    private long callMillis;
+
+    private int calls;
+
+    /**
+     * Returns whether a record is part of a burst. Otherwise it is counted as a write call.
+     *
+     * @param endPosition the log position at which the record will end
+     * @param durablePosition the log position up to which the log is durable
+     */
+    boolean isBurst(long endPosition, long durablePosition, long nowMillis) {
+        if (endPosition - durablePosition > QUIET_BYTES_MAX || durablePosition == burstPosition) {
+            return true;
+        }
+        calls = nowMillis == callMillis ? calls + 1 : 1;
+        callMillis = nowMillis;
+        if (calls <= CALLS_PER_MILLI_MAX) {
+            return false;
+        }
+        burstPosition = durablePosition;
+        calls = 0;
+        return true;
+    }
+}
