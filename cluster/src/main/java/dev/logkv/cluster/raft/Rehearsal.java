@@ -7,7 +7,6 @@ import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,23 +43,22 @@ public final class Rehearsal {
         var shard = new ShardId(UUID.randomUUID(), 0, ShardId.FOUNDED);
         var hosts = new ArrayList<RaftHost>();
         var groups = new ArrayList<RaftGroup>();
-        // Each host waits a second for its log's thread, so they close at the same time.
-        try (var closing = Executors.newVirtualThreadPerTaskExecutor()) {
-            try {
-                for (NodeSettings node : nodes) {
-                    var files = new RaftDirectory(node.directory().resolve("raft"), shard);
-                    files.create(LogEntry.firstConfiguration(voters));
-                    String id = voters.get(hosts.size()).id();
-                    hosts.add(new RaftHost(id, node, new PeerNetwork(null), clock));
-                    groups.add(hosts.getLast().start(files, new NoState()));
-                }
-                groups.getFirst().stand();
-                int terms = 0;
-                do {
-                    lead(groups, voters, clock);
-                } while (++terms < TERMS_MAX && clock.nanos() - startNanos < TIME.toNanos());
-            } finally {
-                hosts.forEach(host -> closing.execute(() -> close(host)));
+        try {
+            for (NodeSettings node : nodes) {
+                var files = new RaftDirectory(node.directory().resolve("raft"), shard);
+                files.create(LogEntry.firstConfiguration(voters));
+                String id = voters.get(hosts.size()).id();
+                hosts.add(new RaftHost(id, node, new PeerNetwork(null), clock));
+                groups.add(hosts.getLast().start(files, new NoState()));
+            }
+            groups.getFirst().stand();
+            int terms = 0;
+            do {
+                lead(groups, voters, clock);
+            } while (++terms < TERMS_MAX && clock.nanos() - startNanos < TIME.toNanos());
+        } finally {
+            for (RaftHost host : hosts) {
+                host.close();
             }
         }
     }
@@ -84,11 +81,12 @@ public final class Rehearsal {
         }
         String successor = voters.get(1 - groups.indexOf(leader)).id();
         leader.hurry(successor, leader.lastIndex());
-        leader.transferLeadership(successor, PATIENCE.toMillis()).join();
+        leader.transferLeadership(successor, PATIENCE.toMillis())
+                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
-    private static List<NodeSettings> freeNodes(Path directory, NodeClock clock)
-            throws IOException {
+    static List<NodeSettings> freeNodes(Path directory, NodeClock clock) throws IOException {
         InetAddress host = InetAddress.getLoopbackAddress();
         try (var first = new ServerSocket(0, 1, host);
                 var second = new ServerSocket(0, 1, host)) {
@@ -110,15 +108,7 @@ public final class Rehearsal {
         }
     }
 
-    private static void close(RaftHost host) {
-        try {
-            host.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static final class NoState implements StateMachine {
+    static final class NoState implements StateMachine {
         private static final LogPosition START = new LogPosition(0, -1);
 
         @Override

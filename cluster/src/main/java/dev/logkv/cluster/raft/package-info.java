@@ -53,7 +53,8 @@
  *   <li>A leader must learn what a follower has. In Ratis, only the next entry makes up for a lost
  *       acknowledgement; for a committed entry, {@code Appender} also uses the heartbeats.
  *   <li>A group must be able to close. Ratis waits forever for an entry whose application has
- *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it.
+ *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it. Its close
+ *       can also deadlock with the group's own threads; see {@code LogKVDivision.close}.
  * </ul>
  *
  * <p>Ratis's linearizable reads are not offered, because they can be stale on a deposed leader
