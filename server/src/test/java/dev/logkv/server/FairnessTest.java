@@ -348,7 +348,7 @@ class FairnessTest {
         return hasMoved;
     }
 
-    /** Collects the tasks, without their delays. Periodic and distant ones never run. */
+    /** Collects the tasks, without their delays. Ticks and distant ones never run. */
     private static final class Loop extends ScheduledThreadPoolExecutor {
         final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
@@ -359,7 +359,7 @@ class FairnessTest {
 
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-            if (unit.toHours(delay) == 0) {
+            if (unit.toMillis(delay) < 100) {
                 tasks.add(task);
             }
             return super.schedule(task, 1, TimeUnit.DAYS);

@@ -254,6 +254,11 @@ public final class Clients {
         }
     }
 
+    /** Returns whether {@link #tick} has a timeout to count for any client. */
+    public boolean needsTicks() {
+        return !inputQueue.isEmpty() || !outputQueue.isEmpty() || !receiving.isEmpty();
+    }
+
     /** Closes the idle connections, except for those that wait for a key or for messages. */
     public void closeIdle() {
         if (idleSecondsMax > 0) {

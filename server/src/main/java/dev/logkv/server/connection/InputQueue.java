@@ -111,6 +111,10 @@ final class InputQueue {
         return stalled.containsKey(client);
     }
 
+    boolean isEmpty() {
+        return places.isEmpty();
+    }
+
     /** Takes the places of the clients that hardly send, although they could. */
     void tick() {
         for (Map.Entry<Client, Place> entry : List.copyOf(places.entrySet())) {

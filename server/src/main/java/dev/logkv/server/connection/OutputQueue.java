@@ -101,6 +101,10 @@ public final class OutputQueue {
         }
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     /** Closes the clients that keep the others waiting. */
     void tick() {
         if (waiting.isEmpty()) {

@@ -225,16 +225,16 @@ public final class Database {
     }
 
     /**
-     * Visits the entries of the expiry index that are due, oldest first, until the visitor returns
-     * false. An entry starts with its deadline in eight bytes.
+     * Visits the entries of the expiry index that are due before a time, oldest first, until the
+     * visitor returns false. An entry starts with its deadline in eight bytes.
      *
      * @param after a lower bound for the entries, exclusive
      */
-    public void visitDue(byte[] after, Predicate<byte[]> visitor) {
+    public void visitDue(byte[] after, long beforeMillis, Predicate<byte[]> visitor) {
         if (!counts().hasDeadlines()) {
             return;
         }
-        Range due = Range.to(inPartition(Bytes.ofLong(keyspace.now()))).after(inPartition(after));
+        Range due = Range.to(inPartition(Bytes.ofLong(beforeMillis))).after(inPartition(after));
         try (Scan scan = bucket(Layout.EXPIRY).scan(due, 1)) {
             boolean proceeds = true;
             while (proceeds && scan.next()) {
@@ -370,6 +370,7 @@ public final class Database {
         }
         if (oldDeadline != newDeadline && newDeadline != Item.NO_DEADLINE) {
             bucket(Layout.EXPIRY).put(expiryKey(entryKey, newDeadline), Bytes.EMPTY);
+            keyspace.noteDeadline(newDeadline);
             more++;
         }
         return more;

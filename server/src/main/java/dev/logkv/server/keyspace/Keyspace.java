@@ -44,6 +44,7 @@ public final class Keyspace {
     private final List<KeyEvent> events = new ArrayList<>();
     private @Nullable SipHash hash;
     private long now;
+    private long earliestDeadline = Long.MAX_VALUE;
     private SlotRange slots = SlotRange.ALL;
 
     /** The slots of the {@link Census} in progress, or null. */
@@ -105,6 +106,22 @@ public final class Keyspace {
     /** Returns whether something with this deadline has expired. */
     public boolean hasPassed(long deadline) {
         return overlay.noteExpiry(deadline < now);
+    }
+
+    /**
+     * Returns the earliest deadline that was stored or noted since {@link #forgetDeadlines}, or
+     * {@link Long#MAX_VALUE}. Its key may have been changed or deleted since.
+     */
+    public long earliestDeadline() {
+        return earliestDeadline;
+    }
+
+    public void noteDeadline(long deadline) {
+        earliestDeadline = Math.min(earliestDeadline, deadline);
+    }
+
+    public void forgetDeadlines() {
+        earliestDeadline = Long.MAX_VALUE;
     }
 
     /** Returns the slots of its keys. After a split, the store also has {@link ForeignData}. */

@@ -4,8 +4,10 @@ import dev.logkv.CacheMiss;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.node.Ticker;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.hash.HashValue;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,10 +19,16 @@ import java.util.function.Consumer;
  *
  * <p>It passes over the keys that miss the cache, has their deletions rehearsed, and continues when
  * those have ended.
+ *
+ * <p>Each run also finds the next deadline, and the keyspace notes those that commands store. Until
+ * the earliest of them has passed, the expiry index is read only once a second.
  */
 final class ExpirySweep implements Chore {
 
     private static final long RETRY_MILLIS = 60_000;
+
+    /** A run looks this far ahead, which is beyond the next run, even on an idle server. */
+    private static final long LOOKAHEAD_MILLIS = 2 * Ticker.IDLE_MILLIS;
 
     /** Twice the keys that the commands of one round can give a deadline, so that it catches up. */
     private static final int KEYS_MAX = 2048;
@@ -59,9 +67,28 @@ final class ExpirySweep implements Chore {
     /** Deletes a bounded number of keys. */
     @Override
     public boolean sweep(Dispatcher dispatcher) {
-        if (isLoading) {
-            return false;
+        boolean hasMore = !isLoading && isDue() && run(dispatcher);
+        if (keyspace.earliestDeadline() < keyspace.now() + LOOKAHEAD_MILLIS) {
+            work.ticker().keepBusy();
         }
+        return hasMore;
+    }
+
+    /** The store may have deadlines that this lane has not seen. */
+    @Override
+    public void distrust() {
+        keyspace.noteDeadline(0);
+    }
+
+    private boolean isDue() {
+        return interrupted
+                || !reads.isEmpty()
+                || keyspace.earliestDeadline() < keyspace.now()
+                || Math.abs(keyspace.now() - previousRunMillis) >= Ticker.IDLE_MILLIS;
+    }
+
+    private boolean run(Dispatcher dispatcher) {
+        keyspace.forgetDeadlines();
         reads.clear();
         if (futileRuns < FUTILE_RUNS_MAX) {
             sweepAll(dispatcher);
@@ -99,21 +126,28 @@ final class ExpirySweep implements Chore {
 
     private void sweepDatabase(Dispatcher dispatcher, Database database) {
         int index = database.index();
+        long before = keyspace.now() + LOOKAHEAD_MILLIS;
         try {
-            database.visitDue(skipped[index], due -> expire(dispatcher, database, due));
+            database.visitDue(skipped[index], before, due -> expire(dispatcher, database, due));
         } catch (CacheMiss miss) {
             byte[] after = skipped[index];
             int[] left = {KEYS_MAX};
-            rehearse(miss, own -> own.database(index).visitDue(after, _ -> --left[0] > 0));
+            rehearse(miss, own -> own.database(index).visitDue(after, before, _ -> --left[0] > 0));
         } catch (RuntimeException e) {
             work.failures().ofCommand(e);
             // The index itself is unreadable, up to an unknown position.
             skipped[index] = Bytes.ofLong(previousRunMillis);
+            distrust();
         }
     }
 
     /** The names count too: the events retain them, and a long one is not part of the writes. */
     private boolean expire(Dispatcher dispatcher, Database database, byte[] due) {
+        long deadline = ByteBuffer.wrap(due).getLong();
+        if (deadline >= keyspace.now()) {
+            keyspace.noteDeadline(deadline);
+            return false;
+        }
         int index = database.index();
         try {
             // Skipping the entry would also skip those before it that have missed.

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lane implements Scheduler {
 
-    /** How often a lane should be {@linkplain #scheduleSweep asked} to delete expired keys. */
-    public static final long SWEEP_INTERVAL_MILLIS = 100;
-
     /** What {@link LaneFactory} builds for a lane. */
     record Parts(Workspace work, Turns turns, Chores chores, Offload offload, Round round) {}
 
@@ -160,10 +157,17 @@ public final class Lane implements Scheduler {
 
     @Override
     public void scheduleRound() {
-        if (!busy) {
-            work.loop().execute(this::runRound);
-            busy = true;
+        work.ticker().keepBusy();
+        startRounds();
+    }
+
+    /** Schedules the periodic sweep. Unlike other rounds, it lets the server become idle. */
+    public void tick() {
+        if (busy) {
+            work.ticker().keepBusy();
         }
+        chores.setDue(true);
+        startRounds();
     }
 
     @Override
@@ -227,6 +231,13 @@ public final class Lane implements Scheduler {
     void submit(Runnable job) {
         turns.add(job);
         scheduleRound();
+    }
+
+    private void startRounds() {
+        if (!busy) {
+            work.loop().execute(this::runRound);
+            busy = true;
+        }
     }
 
     private void runRound() {

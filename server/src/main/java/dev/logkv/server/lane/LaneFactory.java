@@ -134,6 +134,7 @@ public final class LaneFactory {
                 node.statistics(),
                 node.failures(),
                 node.pause(),
+                node.ticker(),
                 node.monitors(),
                 threads,
                 parking,

@@ -11,6 +11,7 @@ import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.Pause;
+import dev.logkv.server.node.Ticker;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ record Workspace(
         Statistics statistics,
         Failures failures,
         Pause pause,
+        Ticker ticker,
         Monitors monitors,
         ShardThreads threads,
         Parking parking,

@@ -133,7 +133,7 @@ public final class Statistics {
         return samples;
     }
 
-    /** Takes a sample. The event loop calls this several times a second. */
+    /** Takes a sample. The event loop calls this at each tick. */
     public void sample(long nanos) {
         samples.add(
                 nanos,

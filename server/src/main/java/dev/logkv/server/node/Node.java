@@ -33,7 +33,8 @@ public record Node(
         PubSub pubSub,
         Tracking tracking,
         Acl acl,
-        Pause pause) {
+        Pause pause,
+        Ticker ticker) {
 
     public static Node create(
             ScheduledExecutorService loop,
@@ -67,6 +68,7 @@ public record Node(
                 pubSub,
                 tracking,
                 new Acl(users, clients, pubSub, clock, loop),
-                new Pause(loop));
+                new Pause(loop),
+                new Ticker(loop));
     }
 }

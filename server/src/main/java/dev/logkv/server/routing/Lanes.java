@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -112,11 +111,7 @@ public final class Lanes {
     /** Commits the layout marker of a new keyspace, and starts the periodic work. */
     public void start() {
         home.commitLayout();
-        long interval = Lane.SWEEP_INTERVAL_MILLIS;
-        var _ =
-                node.loop()
-                        .scheduleWithFixedDelay(
-                                this::tick, interval, interval, TimeUnit.MILLISECONDS);
+        node.ticker().start(this::tick);
     }
 
     /**
@@ -162,6 +157,7 @@ public final class Lanes {
                 .execute(
                         () -> {
                             stopRequested = true;
+                            node.ticker().keepBusy();
                             if (leaders == null || node.clients().active().isEmpty()) {
                                 beginStop();
                             }
@@ -197,6 +193,7 @@ public final class Lanes {
         home.discard();
         all.clear();
         createHome();
+        node.ticker().repair();
         if (stopRequested) {
             beginStop();
         }
@@ -364,6 +361,11 @@ public final class Lanes {
 
     /** Each round of a sweep also tells a replica's lane whether it still leads. */
     private void tick() {
+        if (stopRequested
+                || node.clients().needsTicks()
+                || (leaders != null && leaders.hasWaiters())) {
+            node.ticker().keepBusy();
+        }
         if (leaders != null) {
             if (stopRequested
                     && !stopping
@@ -378,7 +380,7 @@ public final class Lanes {
             node.loop().execute(node.clients()::tick);
             node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }
-        all.forEach(Lane::scheduleSweep);
+        all.forEach(Lane::tick);
     }
 
     private void beginStop() {

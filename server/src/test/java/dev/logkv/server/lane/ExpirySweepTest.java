@@ -11,9 +11,25 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the sweep on reserved buckets that corruption or a repair has left inconsistent. */
+/** Tests when the sweep runs, and how it treats buckets that corruption has left inconsistent. */
 class ExpirySweepTest {
     @RegisterExtension final TestServer server = new TestServer();
+
+    /** The clock advances by less than the second after which the sweep would run in any case. */
+    @Test
+    void sweep_deadlinesStoredAfterARun_runsAtEachOfThem() {
+        server.run("SET first value PX 10");
+        server.advance(11);
+        server.client().runUntil("DBSIZE", ":0"::equals);
+        server.run("SET third value PX 30");
+        server.run("HSET second field value");
+        server.run("HPEXPIRE second 10 FIELDS 1 field");
+
+        server.advance(11);
+        server.client().runUntil("DBSIZE", ":1"::equals);
+        server.advance(20);
+        server.client().runUntil("DBSIZE", ":0"::equals);
+    }
 
     @Test
     void sweep_unreadableKey_deletesTheOthersAndRetriesLater() {

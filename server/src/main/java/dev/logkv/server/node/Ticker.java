@@ -1,0 +1,72 @@
+package dev.logkv.server.node;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the server's periodic task on the event loop: ten times a second while the server has work,
+ * and once a second while it is idle. Confined to the event loop, except for {@link #start}.
+ */
+public final class Ticker {
+    /** The interval of an idle server. */
+    public static final long IDLE_MILLIS = 1_000;
+
+    private static final long BUSY_MILLIS = 100;
+    private static final int TICKS_UNTIL_IDLE = 20;
+
+    private final ScheduledExecutorService loop;
+    private volatile Runnable task = () -> {};
+
+    /** The timer of the next tick at the short interval; null while the server is idle. */
+    private @Nullable Future<?> timer;
+
+    private int ticksLeft;
+
+    Ticker(ScheduledExecutorService loop) {
+        this.loop = loop;
+    }
+
+    public void start(Runnable tick) {
+        task = tick;
+        var _ =
+                loop.scheduleWithFixedDelay(
+                        this::idleTick, BUSY_MILLIS, IDLE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Uses the short interval for the next two seconds. */
+    public void keepBusy() {
+        ticksLeft = TICKS_UNTIL_IDLE;
+        if (timer == null) {
+            scheduleBusyTick();
+        }
+    }
+
+    /** Replaces the timer, which the event loop may have lost in a lack of memory. */
+    public void repair() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+        keepBusy();
+    }
+
+    private void idleTick() {
+        if (timer == null) {
+            task.run();
+        }
+    }
+
+    private void busyTick() {
+        timer = null;
+        if (--ticksLeft > 0) {
+            scheduleBusyTick();
+        }
+        task.run();
+    }
+
+    private void scheduleBusyTick() {
+        timer = loop.schedule(this::busyTick, BUSY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}
