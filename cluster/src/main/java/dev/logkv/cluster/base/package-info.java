@@ -1,6 +1,6 @@
 /**
  * What all layers of the cluster share: ids, the encoding of records and messages, durable files,
- * the clock, and the log for the operator.
+ * the clock, whether the node is idle, and the log for the operator.
  *
  * <p>Everything that is encoded begins with a format version, and a {@link Decoder} refuses a
  * version that it does not know. It ignores trailing bytes, so a later release can append a field

@@ -1,5 +1,6 @@
 package dev.logkv.cluster.node;
 
+import dev.logkv.cluster.base.Activity;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
@@ -50,6 +51,11 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNode implements Cluster, ReplicaListener {
     private static final long TICK_MILLIS = 100;
     private static final long CHORES_MILLIS = 500;
+
+    // How much longer the tick and the chores wait on an idle node.
+    private static final Duration IDLE_TICK_DELAY = Activity.IDLE_INTERVAL.minusMillis(TICK_MILLIS);
+    private static final Duration IDLE_CHORES_DELAY = Duration.ofSeconds(5);
+
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
 
     /** An older topology, as after a pause or from a blocked tick, must not look healthy. */
@@ -156,7 +162,12 @@ final class ClusterNode implements Cluster, ReplicaListener {
         resources.terms().serve(this::replica);
         changed();
         disk.start();
-        var _ = ticks.scheduleWithFixedDelay(tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+                ticks.scheduleWithFixedDelay(
+                        Shortage.guard(this::tickAndRest, this::tickFailed),
+                        0,
+                        TICK_MILLIS,
+                        TimeUnit.MILLISECONDS);
         var _ =
                 chores.scheduleWithFixedDelay(
                         Shortage.periodic("maintain the cluster", this::doChores),
@@ -219,6 +230,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     @Override
     public CompletableFuture<List<Digest>> digests() {
+        view.activity().record();
         return CompletableFuture.supplyAsync(
                 () ->
                         shards.replicas()
@@ -244,6 +256,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public void close() {
         hasEnded.set(true);
+        view.activity().record();
         chores.shutdownNow();
         ticks.close();
         shards.all().forEach(LocalShard::beginClose);
@@ -284,6 +297,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
      */
     @Override
     public void roleChanged() {
+        view.activity().record();
         if (isChangePending.compareAndSet(false, true)) {
             try {
                 ticks.execute(tick);
@@ -347,6 +361,22 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     private Observer observer() {
         return Objects.requireNonNull(observer, "the node has not started");
+    }
+
+    /** Runs a periodic tick, and delays the next one while the node is idle. */
+    private void tickAndRest() {
+        tick();
+        if (!isSettled(topology)) {
+            view.activity().record();
+        }
+        view.activity().tick();
+        view.activity().awaitWhileIdle(IDLE_TICK_DELAY);
+    }
+
+    /** Returns whether all members answer, and no shard awaits an election, a move or a split. */
+    private static boolean isSettled(Topology topology) {
+        return topology.members().stream().allMatch(Topology.Member::isReachable)
+                && topology.shards().stream().allMatch(Topology.Shard::isSettled);
     }
 
     private void tick() {
@@ -439,6 +469,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 problems.warn(Problems.rootMessage(e));
             }
         }
+        view.activity().awaitWhileIdle(IDLE_CHORES_DELAY);
     }
 
     /** Returns whether a replica leads or is handing over, and another voter could take over. */
@@ -462,6 +493,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
     /** Completes when the topology shows what an action has done. */
     private <T extends @Nullable Object> CompletableFuture<T> refreshAfter(
             CompletableFuture<T> action) {
-        return action.whenCompleteAsync((_, _) -> tick.run(), ticks);
+        view.activity().record(); // frees the threads of the chores and of the tick
+        return action.whenComplete((_, _) -> view.activity().record())
+                .whenCompleteAsync((_, _) -> tick.run(), ticks);
     }
 }

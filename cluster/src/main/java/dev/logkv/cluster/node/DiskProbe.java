@@ -5,6 +5,7 @@ import dev.logkv.cluster.base.Problems;
 import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.server.spi.Shortage;
+import dev.logkv.server.spi.Topology;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -23,12 +25,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Writes and fsyncs a small file every second, on a thread of its own, so that a slow or hung disk
- * is noticed also while the node is idle. The file tells {@code logkv backup} how current the
- * replicas are. Format: docs/format/cluster.md. Thread-safe.
+ * Writes and fsyncs a small file on a thread of its own, so that a slow or hung disk is noticed
+ * without other writes. It does so every second, or every 15 seconds on an idle node. The file
+ * tells {@code logkv backup} how current the replicas are. Format: docs/format/cluster.md.
+ * Thread-safe.
  */
 final class DiskProbe implements AutoCloseable {
     private static final long CLOSE_SECONDS_MAX = 5;
+    private static final long SLOW_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(Topology.Member.SLOW_FSYNC_MILLIS);
+
+    /**
+     * How much longer an idle node waits between probes. It cannot stop them, because {@code logkv
+     * backup} warns about a file that is 20 seconds old, as that of a stopped node is.
+     */
+    private static final Duration IDLE_DELAY = Duration.ofSeconds(14);
 
     private final Path file;
     private final ClusterView view;
@@ -85,6 +96,7 @@ final class DiskProbe implements AutoCloseable {
     private void probe() {
         byte[] content = content().getBytes(StandardCharsets.US_ASCII);
         boolean hasFailed = false;
+        long startNanos = clock.nanos();
         view.fsyncs().begin();
         try (var out =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -101,6 +113,11 @@ final class DiskProbe implements AutoCloseable {
                                     && (usableBytes > 0
                                             || !Files.isWritable(file.resolveSibling("."))));
         }
+        // It takes several probes to judge a disk, so a suspicious one is repeated soon.
+        if (hasFailed || clock.nanos() - startNanos >= SLOW_NANOS) {
+            view.activity().record();
+        }
+        view.activity().awaitWhileIdle(IDLE_DELAY);
     }
 
     private String content() {

@@ -41,6 +41,9 @@
  *   <li>{@code logkv-shard-N} runs each replica; see {@link dev.logkv.cluster.replica}.
  * </ul>
  *
+ * <p>On an idle node, all periodic tasks run less often; see {@link
+ * dev.logkv.cluster.base.Activity}. Raft's heartbeats and election timers never slow down.
+ *
  * <h2>Failing</h2>
  *
  * <p>An unreachable node or a missing leader is expected, and the work is tried again. A corrupt

@@ -1,5 +1,6 @@
 package dev.logkv.cluster.placement;
 
+import dev.logkv.cluster.base.Activity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.server.spi.Topology;
 
@@ -14,6 +15,7 @@ public final class ClusterView {
     private final Clocks clocks;
     private final ReplicaTracker tracker;
     private final FsyncLatency fsyncs;
+    private final Activity activity = new Activity();
     private volatile Placement placement;
     private volatile boolean isStopping;
 
@@ -21,7 +23,7 @@ public final class ClusterView {
         this.id = id;
         this.placement = placement;
         this.clock = clock;
-        reports = new Reports(clock);
+        reports = new Reports(clock, activity);
         clocks = new Clocks(clock);
         tracker = new ReplicaTracker(reports, clock);
         fsyncs = new FsyncLatency(clock);
@@ -50,6 +52,10 @@ public final class ClusterView {
 
     public FsyncLatency fsyncs() {
         return fsyncs;
+    }
+
+    public Activity activity() {
+        return activity;
     }
 
     public boolean isStopping() {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others about itself, about twice a second.
+ * What a node tells the others about itself, about twice a second, or once if it is idle.
  *
  * @param run a random number for each start of the node
  * @param serial orders the reports of one run
@@ -147,6 +147,17 @@ public record Report(
 
     public @Nullable Copy copy(int shard) {
         return copies.stream().filter(copy -> copy.shard() == shard).findAny().orElse(null);
+    }
+
+    /**
+     * Returns whether the node's state has changed since an earlier report. The readings of its
+     * clock and its disk are ignored, because they vary on an idle node too.
+     */
+    boolean differsFrom(Report earlier) {
+        return run != earlier.run
+                || mayLead != earlier.mayLead
+                || !copies.equals(earlier.copies)
+                || !details.leaderless().equals(earlier.details.leaderless());
     }
 
     /** Returns what its replica in a shard's current Raft group says of a split. */

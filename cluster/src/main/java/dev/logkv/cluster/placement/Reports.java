@@ -1,5 +1,6 @@
 package dev.logkv.cluster.placement;
 
+import dev.logkv.cluster.base.Activity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.server.spi.Topology;
 import java.util.List;
@@ -39,15 +40,22 @@ public final class Reports {
     private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
 
     private final NodeClock clock;
+    private final Activity activity;
     private final long startNanos;
     private volatile long intervalMillis = INTERVAL_MILLIS_MIN;
 
-    Reports(NodeClock clock) {
+    Reports(NodeClock clock, Activity activity) {
+        this.activity = activity;
         this.clock = clock;
         startNanos = clock.nanos();
     }
 
+    /** Stores a report unless a later one is known. A changed report counts as activity. */
     public void add(Report report) {
+        Report previous = last(report.id());
+        if (previous == null || report.differsFrom(previous)) {
+            activity.record();
+        }
         latest.merge(
                 report.id(),
                 new Received(report, clock.nanos()),
@@ -68,6 +76,7 @@ public final class Reports {
             answering.add(id);
         } else {
             answering.remove(id);
+            activity.record();
         }
         askedNanos.remove(id);
     }

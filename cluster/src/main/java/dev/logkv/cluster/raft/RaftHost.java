@@ -25,6 +25,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.LogKVDivision;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
 
@@ -100,6 +101,9 @@ public final class RaftHost implements Closeable {
                             + Problems.rootMessage(e),
                     e);
         }
+        // This thread polls for pauses of the JVM, and would close the server after a long one. A
+        // leader that was paused learns of its successor from the next heartbeat's reply.
+        LogKVDivision.<JvmPauseMonitor>read(server, "pauseMonitor").stop();
     }
 
     /** Ratis starts one of its timer threads for each pending task, and never stops them. */

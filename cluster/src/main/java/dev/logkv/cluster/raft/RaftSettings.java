@@ -82,9 +82,6 @@ final class RaftSettings {
     private static void configureElections(RaftProperties properties) {
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, VOTE_TIMEOUT);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
-        // By default, a pause of a minute closes the server and leaves the process running.
-        RaftServerConfigKeys.setCloseThreshold(
-                properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
         // A newcomer receives the log without a vote until it is this close.
         RaftServerConfigKeys.setStagingCatchupGap(properties, 64);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(10_000));

@@ -1,6 +1,7 @@
 package dev.logkv.cluster.replica;
 
 import dev.logkv.Stats;
+import dev.logkv.cluster.base.Activity;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
@@ -135,6 +136,7 @@ public final class LocalShard {
 
     public void beginClose() {
         closing.countDown();
+        view.activity().record();
     }
 
     public boolean awaitClose(Duration timeout) throws InterruptedException {
@@ -188,10 +190,8 @@ public final class LocalShard {
             try {
                 origin.setAsideSuperseded();
                 DurableFiles.deleteTree(incoming);
-                while (!isSuperseded()
-                        && !mayDelete()
-                        && !closing.await(step(), TimeUnit.MILLISECONDS)) {
-                    // Each step says when the next is due.
+                while (!isClosing() && !isSuperseded() && !mayDelete()) {
+                    pause(step());
                 }
             } finally {
                 stop();
@@ -204,6 +204,15 @@ public final class LocalShard {
             }
         } catch (IOException | InterruptedException e) {
             fail(e);
+        }
+    }
+
+    /** Waits for the next step, which is due later on an idle node. */
+    private void pause(long millis) throws InterruptedException {
+        if (view.activity().isIdle()) {
+            view.activity().awaitWhileIdle(Activity.IDLE_INTERVAL);
+        } else {
+            var _ = closing.await(millis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -114,6 +114,7 @@ public final class ShardReplica implements Replica {
 
     @Override
     public CompletableFuture<Freshness> catchUp() {
+        view.activity().record();
         return catchUp.request();
     }
 
@@ -170,6 +171,7 @@ public final class ShardReplica implements Replica {
     @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
         Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
+        view.activity().record();
         basis = null;
         Entry round = split.entryOf(new Entry.Round(begun, millis, effects.buckets()));
         if (round instanceof Entry.Round

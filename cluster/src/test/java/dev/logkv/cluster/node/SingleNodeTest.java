@@ -52,6 +52,21 @@ class SingleNodeTest {
     }
 
     @Test
+    void idleNode_isWokenByARound_whichProbesTheDisk() throws IOException {
+        try (var cluster = new TestCluster(root, 1)) {
+            TestNode node = cluster.put(0, "key", "1");
+            cluster.await(node.view().activity()::isIdle);
+            Path progress = NodeDirectory.progressFile(node.directory);
+            Files.delete(progress);
+
+            cluster.put(0, "key", "2");
+
+            assertThat(node.view().activity().isIdle()).isFalse();
+            cluster.await(() -> Files.exists(progress));
+        }
+    }
+
+    @Test
     void found_raftPortInUse_failsAndLeavesNothing() throws IOException {
         var node = new TestNode(root.resolve("node"));
         try (var _ =

@@ -3,6 +3,7 @@ package dev.logkv.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.cluster.base.Activity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
@@ -22,7 +23,8 @@ class LostMajorityTest {
     private static final List<String> VOTERS = List.of("survivor", "second", "dead");
 
     private final AtomicLong nanos = new AtomicLong();
-    private final Reports reports = new Reports(new NodeClock(InstantSource.system(), nanos::get));
+    private final Reports reports =
+            new Reports(new NodeClock(InstantSource.system(), nanos::get), new Activity());
     private final Placement placement =
             new Placement(
                     new UUID(1, 2),

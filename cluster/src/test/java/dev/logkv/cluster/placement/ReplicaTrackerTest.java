@@ -165,6 +165,27 @@ class ReplicaTrackerTest {
         }
     }
 
+    @Test
+    void activity_isRecordedForAChangedReportOrAMissingAnswer_butNotForAnotherFsyncTime() {
+        second(7, 7);
+        assertThat(endsIdleness(() -> second(7, 7))).isFalse();
+        fsyncMillis = 3;
+        assertThat(endsIdleness(() -> second(7, 7))).isFalse();
+
+        assertThat(endsIdleness(() -> second(8, 7))).isTrue();
+        leaderless = List.of(0);
+        assertThat(endsIdleness(() -> second(8, 7))).isTrue();
+        assertThat(endsIdleness(() -> view.reports().setAnswers("follower", false))).isTrue();
+    }
+
+    private boolean endsIdleness(Runnable event) {
+        while (!view.activity().isIdle()) {
+            view.activity().tick();
+        }
+        event.run();
+        return !view.activity().isIdle();
+    }
+
     private void fsync(long millis) {
         view.fsyncs().begin();
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
