@@ -42,7 +42,7 @@ final class WarmUp implements AutoCloseable {
     static final long TRAFFIC_BYTES = 32 << 10;
 
     /** Clients that were waiting for the server get this long to show whether they bring a load. */
-    private static final Duration DELAY = Duration.ofMillis(300);
+    private static final Duration DELAY = Duration.ofSeconds(1);
 
     private static final Duration REQUESTS_TIME_MAX = Duration.ofMillis(2700);
 
