@@ -121,7 +121,7 @@ public final class Lanes {
      * @param backend its store must have the layout marker
      * @param announce runs on the event loop, before any further request
      */
-    public CompletableFuture<@Nullable Void> endLoading(Backend backend, Runnable announce) {
+    public CompletableFuture<?> endLoading(Backend backend, Runnable announce) {
         return CompletableFuture.runAsync(
                 () -> replaceHome(backend, announce), this::whenHomeHasStopped);
     }
