@@ -5,6 +5,7 @@ import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.index.IndexesCommand;
 import dev.logkv.benchmarks.record.RecordCommand;
 import dev.logkv.benchmarks.server.ClusterCommand;
+import dev.logkv.benchmarks.server.QuietCosts;
 import dev.logkv.benchmarks.server.ServerCommand;
 import dev.logkv.benchmarks.speed.SpeedCommand;
 import dev.logkv.benchmarks.workload.Families;
@@ -43,6 +44,7 @@ public final class Benchmarks {
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());
+        QuietCosts.addTo(root);
         root.getCommandSpec().usageMessage().footer(footer());
         return root.setUsageHelpWidth(HELP_COLUMNS)
                 .setAllowSubcommandsAsOptionParameters(true)

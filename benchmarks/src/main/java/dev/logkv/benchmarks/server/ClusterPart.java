@@ -21,7 +21,7 @@ abstract class ClusterPart extends Part {
     private String nodeOptions = "";
 
     @Override
-    final String peerProgram(ServerKind kind) {
+    String peerProgram(ServerKind kind) {
         return etcd;
     }
 

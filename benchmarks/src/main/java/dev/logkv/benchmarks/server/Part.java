@@ -86,7 +86,7 @@ public abstract class Part implements Callable<Integer> {
         setup.section("Programs");
         setup.paragraph("* " + String.join("\n* ", notes));
         new ReportFiles(
-                        spec.parent().name() + " " + spec.name(),
+                        spec.qualifiedName().substring(spec.root().name().length() + 1),
                         page.toString(),
                         setup.toString(),
                         Map.of("programs", notes, "failures", failures, "samples", samples))

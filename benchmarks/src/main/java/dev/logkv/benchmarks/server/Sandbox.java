@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Owns the child processes and the temporary directory of a run. Closing it, which a shutdown hook
- * also does, kills the processes, removes the control groups and deletes the directory.
+ * also does, kills the processes, removes the control groups and disks, and deletes the directory.
  */
 public final class Sandbox implements AutoCloseable {
 
@@ -22,6 +25,8 @@ public final class Sandbox implements AutoCloseable {
     private final Duration timeout;
     private final List<Process> children = new ArrayList<>();
     private final List<MemoryGroup> groups = new ArrayList<>();
+    private final Map<Path, LoopDisk> disks = new HashMap<>();
+    private boolean countsDiskWrites;
     private boolean closed;
 
     /** A child process, and the file that receives its standard output and error. */
@@ -41,6 +46,52 @@ public final class Sandbox implements AutoCloseable {
 
         public String output() throws IOException {
             return Files.readString(log, StandardCharsets.ISO_8859_1);
+        }
+
+        /** Throws an exception with the exit code and last output if the process has ended. */
+        void checkAlive() throws IOException {
+            if (!process.isAlive()) {
+                throw failure("exited with code " + process.exitValue());
+            }
+        }
+
+        /** Returns a number from {@code /proc/PID/status}. */
+        long status(String field) throws IOException {
+            for (String line : Files.readAllLines(Server.proc(process.pid(), "status"))) {
+                if (line.startsWith(field + ":")) {
+                    return Long.parseLong(line.replaceAll("[^0-9]", ""));
+                }
+            }
+            throw failure("has exited");
+        }
+
+        /** Returns the user and system time of the process and its descendants, in clock ticks. */
+        long cpuTicks() throws IOException {
+            while (true) {
+                checkAlive();
+                List<ProcessHandle> processes = processes();
+                try {
+                    long ticks = 0;
+                    for (ProcessHandle each : processes) {
+                        ticks +=
+                                Server.parseCpuTicks(
+                                        Files.readString(Server.proc(each.pid(), "stat")));
+                    }
+                    return ticks;
+                } catch (IOException e) {
+                    // A child that has ended meanwhile is in its parent's time on the next attempt.
+                    if (processes.stream().allMatch(ProcessHandle::isAlive)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        /** Returns the process and its descendants, or nothing if it has ended. */
+        List<ProcessHandle> processes() {
+            return process.isAlive()
+                    ? Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()
+                    : List.of();
         }
 
         /** Sends SIGKILL to the process and its descendants, and waits for the process. */
@@ -73,7 +124,32 @@ public final class Sandbox implements AutoCloseable {
 
     public synchronized Path newDirectory() throws IOException {
         checkOpen();
-        return Files.createTempDirectory(directory, "store-");
+        Path created = Files.createTempDirectory(directory, "store-");
+        if (countsDiskWrites) {
+            disks.put(created, LoopDisk.mount(created));
+        }
+        return created;
+    }
+
+    /**
+     * Gives each later {@link #newDirectory} a disk of its own, if this process may mount one.
+     * Returns a sentence for the report that says whether it may.
+     */
+    public synchronized String countDiskWrites() {
+        countsDiskWrites = true;
+        try {
+            newDirectory();
+            return "Each process has an ext4 file system on a loop device, which counts its writes.";
+        } catch (IOException e) {
+            countsDiskWrites = false;
+            return "Disk writes are not counted, which needs root: " + e.getMessage();
+        }
+    }
+
+    /** Returns the bytes written to the disk of a directory, or NaN if they are not counted. */
+    synchronized double diskBytes(Path counted) throws IOException {
+        LoopDisk disk = disks.get(counted);
+        return disk == null ? Double.NaN : disk.writtenBytes();
     }
 
     /** Creates a control group, which outlives the child processes. */
@@ -125,6 +201,9 @@ public final class Sandbox implements AutoCloseable {
         try {
             for (MemoryGroup group : groups) {
                 group.close();
+            }
+            for (LoopDisk disk : disks.values()) {
+                disk.close();
             }
             Trees.delete(directory);
         } catch (IOException e) {

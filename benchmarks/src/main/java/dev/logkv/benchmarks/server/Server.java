@@ -25,7 +25,7 @@ public final class Server {
     /** The unit of the times in {@code /proc/PID/stat}, which is fixed on Linux. */
     public static final double TICKS_PER_SECOND = 100;
 
-    private static final Duration START_POLL = Duration.ofMillis(5);
+    static final Duration START_POLL = Duration.ofMillis(5);
     private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
 
     /** Timers may use this much CPU time in an idle window. */
@@ -140,9 +140,7 @@ public final class Server {
 
     /** Throws an exception with the exit code and last output if the process has ended. */
     public void checkAlive() throws IOException {
-        if (!child().process().isAlive()) {
-            throw child().failure("exited with code " + child().process().exitValue());
-        }
+        child().checkAlive();
     }
 
     public Connection connect() throws IOException {
@@ -192,12 +190,7 @@ public final class Server {
 
     /** Returns a number from {@code /proc/PID/status}. */
     long status(String field) throws IOException {
-        for (String line : Files.readAllLines(proc(pid(), "status"))) {
-            if (line.startsWith(field + ":")) {
-                return Long.parseLong(line.replaceAll("[^0-9]", ""));
-            }
-        }
-        throw child().failure("has exited");
+        return child().status(field);
     }
 
     long openFiles() throws IOException {
@@ -221,43 +214,21 @@ public final class Server {
     }
 
     private long cpuTicks() throws IOException {
-        while (true) {
-            checkAlive();
-            List<ProcessHandle> processes = processes();
-            try {
-                long ticks = 0;
-                for (ProcessHandle process : processes) {
-                    ticks += parseCpuTicks(Files.readString(proc(process.pid(), "stat")));
-                }
-                return ticks;
-            } catch (IOException e) {
-                // A child that has ended meanwhile is in its parent's time on the next attempt.
-                if (processes.stream().allMatch(ProcessHandle::isAlive)) {
-                    throw e;
-                }
-            }
-        }
+        return child().cpuTicks();
     }
 
     private void signal(String name) throws IOException, InterruptedException {
         // A process may end between the listing and the signal.
         var kill = new ArrayList<>(List.of("sh", "-c", "kill -s $0 \"$@\" || :", name));
-        processes().forEach(process -> kill.add(Long.toString(process.pid())));
+        child().processes().forEach(process -> kill.add(Long.toString(process.pid())));
         sandbox.run(kill, sandbox.timeout());
     }
 
-    private List<ProcessHandle> processes() {
-        Process process = child().process();
-        return process.isAlive()
-                ? Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()
-                : List.of();
-    }
-
-    private Sandbox.Child child() {
+    Sandbox.Child child() {
         return Objects.requireNonNull(child, "not started");
     }
 
-    private static Path proc(long pid, String file) {
+    static Path proc(long pid, String file) {
         return Path.of("/proc", Long.toString(pid), file);
     }
 }

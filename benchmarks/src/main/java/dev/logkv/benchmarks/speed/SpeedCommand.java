@@ -39,12 +39,16 @@ import picocli.CommandLine.Spec;
                   ycsb       YCSB E on that store, with two more runs
                   set, mix   a server with a heap of 64 MiB: pipelined SET, or 16 commands on all types
                   cluster    pipelined SET and GET on three nodes with one shard
+                  quiet      a library with ten writes a second, a server with one, and an idle node
 
                 The figures cover all threads of the store's processes, and not the server's clients. Bytes
                 written are the store's own count, because the kernel charges a small write with its whole
                 folio. Where timing decides whether a compaction is included, only the logs count, or the
                 figure is not judged. "Cold" begins with the process. "Warm" follows a warm-up and omits the
                 JIT compiler's time; a cluster is only partly warm by then.
+
+                The workload quiet takes about half a minute besides --seconds. It compares the start, the
+                resident memory, the CPU time and, as root, the bytes at the disk, with wide tolerances.
 
                 A pair is a new process of each build, and the two take short turns. Each workload gets two
                 pairs, and more while it is in doubt. "Noise" is the ratio's 95 %% confidence interval.
@@ -70,7 +74,7 @@ public final class SpeedCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "A,B",
-            description = "Workloads: put, get, scan, ycsb, set, mix, cluster.")
+            description = "Workloads: put, get, scan, ycsb, set, mix, cluster, quiet.")
     private String only = "all";
 
     @Option(
@@ -114,11 +118,18 @@ public final class SpeedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Workload> workloads = Names.select("workload", only, List.of(Workload.values()));
+        var names = new ArrayList<>(List.of(only.split(",", -1)));
+        boolean isQuietWanted = names.remove("quiet") || only.equals("all");
+        List<Workload> workloads =
+                names.isEmpty()
+                        ? List.of()
+                        : Names.select(
+                                "workload", String.join(",", names), List.of(Workload.values()));
         int limit =
                 seconds != null
                         ? seconds
-                        : Math.min(SECONDS_PER_WORKLOAD * workloads.size(), SECONDS_MAX);
+                        : Math.clamp(
+                                (long) SECONDS_PER_WORKLOAD * workloads.size(), 1, SECONDS_MAX);
         Part.requireRange("--seconds", limit, 1, 86_400);
         Part.requireRange("--scale", scale, 0.001, 20);
         if (isCheck) {
@@ -126,17 +137,26 @@ public final class SpeedCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         List<Sample> samples;
+        var quiet = new QuietCheck(List.of());
         try (var sandbox = Sandbox.create(directory, STEP_TIMEOUT)) {
             var builds =
                     new Pair.Builds(
                             sandbox, built(checkout), built(base), sandbox.newDirectory(), scale);
             samples = measure(builds, new Schedule(workloads, limit), out);
+            if (isQuietWanted) {
+                out.println("quiet: " + sandbox.countDiskWrites());
+                quiet = QuietCheck.run(sandbox, built(checkout), built(base));
+            }
         } catch (IOException e) {
             spec.commandLine().getErr().println("FAILED: " + e.getMessage());
             return ExitCode.SOFTWARE;
         }
-        var report = new SpeedReport(baseName, workloads, samples);
-        new ReportFiles("speed", report.text(), "", Map.of("base", baseName, "samples", samples))
+        var report = new SpeedReport(baseName, workloads, samples, quiet);
+        new ReportFiles(
+                        "speed",
+                        report.text(),
+                        "",
+                        Map.of("base", baseName, "samples", samples, "quiet", quiet.rows()))
                 .write(output, directory);
         out.println("\n" + report.text() + "report: " + output.resolve(ReportFiles.REPORT));
         out.println(report.counts());

@@ -7,14 +7,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The table and the conclusion of a run. Each workload must have a sample. */
-record SpeedReport(String baseName, List<Workload> workloads, List<Sample> samples) {
+record SpeedReport(
+        String baseName, List<Workload> workloads, List<Sample> samples, QuietCheck quiet) {
     /** The gate fails on an undecided figure above this, which equal builds seldom reach. */
     private static final double SUSPECT_RATIO_MIN = 1.10;
 
     boolean hasLoss() {
-        return !titles(SpeedReport::isLoss).isEmpty();
+        return !losses().isEmpty();
+    }
+
+    private List<String> losses() {
+        return Stream.concat(titles(SpeedReport::isLoss).stream(), quiet.losses().stream())
+                .toList();
     }
 
     /** Returns Markdown whose columns are aligned for a terminal. */
@@ -34,7 +41,7 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
                             estimate.pairs(),
                             word(estimate)));
         }
-        text.append('\n');
+        text.append('\n').append(quiet.text());
         List<String> noisy = titles(estimate -> !isLoss(estimate) && !estimate.isClear());
         if (!noisy.isEmpty()) {
             text.append("TOO NOISY to rule out a loss of 15 %: ")
@@ -43,10 +50,7 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
         }
         text.append(
                 hasLoss()
-                        ? "LOSS beside "
-                                + baseName
-                                + ": "
-                                + String.join("; ", titles(SpeedReport::isLoss))
+                        ? "LOSS beside " + baseName + ": " + String.join("; ", losses())
                         : "No loss was found beside " + baseName);
         return text.append(".\n\n").toString();
     }
@@ -69,8 +73,10 @@ record SpeedReport(String baseName, List<Workload> workloads, List<Sample> sampl
         return lines
                 + "speed: %s passed, %s failed"
                         .formatted(
-                                titles(estimate -> !isLoss(estimate) && estimate.isClear()).size(),
-                                titles(SpeedReport::isLoss).size());
+                                titles(estimate -> !isLoss(estimate) && estimate.isClear()).size()
+                                        + quiet.rows().size()
+                                        - quiet.losses().size(),
+                                losses().size());
     }
 
     private List<Figure> figures() {

@@ -15,10 +15,26 @@ class ScheduleTest {
     /** A fixed number, since each workload draws noise from the seed. */
     private static final List<Workload> ALL = List.of(Workload.values()).subList(0, 6);
 
+    private static final QuietCheck NO_QUIET = new QuietCheck(List.of());
     private static final double PAIR_SECONDS = 12;
     private static final int RUNS = 100;
 
     private final SplittableRandom random = new SplittableRandom(1);
+
+    @Test
+    void report_quietStoreWritesAFolioASecond_isALoss_butNoiseIsNot() {
+        var quiet =
+                new QuietCheck(
+                        List.of(
+                                new QuietCheck.Row("server", QuietCheck.Cost.DISK, 68, 9),
+                                new QuietCheck.Row("node", QuietCheck.Cost.CPU, 12, 3)));
+
+        var report = new SpeedReport("abc", List.of(), List.of(), quiet);
+
+        assertThat(report.hasLoss()).isTrue();
+        assertThat(report.text()).contains("LOSS beside abc: server, disk, KiB/s.");
+        assertThat(report.counts()).isEqualTo("speed: 1 passed, 1 failed");
+    }
 
     @Test
     void run_equalBuilds_rarelyFindsALoss() {
@@ -66,7 +82,13 @@ class ScheduleTest {
         var first = new Sample(Workload.GET, 1, phase(1.25, 0), phase(1.6, 0));
         var second = new Sample(Workload.GET, 1, phase(0.8, 0), phase(0.9, 0));
 
-        assertThat(new SpeedReport("abc", List.of(Workload.GET), List.of(first, second)).counts())
+        assertThat(
+                        new SpeedReport(
+                                        "abc",
+                                        List.of(Workload.GET),
+                                        List.of(first, second),
+                                        NO_QUIET)
+                                .counts())
                 .contains(
                         "skipped: speed, noisy figure get, cold, CPU us: ",
                         "skipped: speed, suspect figure get, warm, CPU us: ")
@@ -78,7 +100,9 @@ class ScheduleTest {
         var phase = new Sample.Phase(100, new Usage(3, 2, 5_000, 300), new Usage(1, 0, 0, 0));
         var sample = new Sample(Workload.GET, 1, phase, phase);
 
-        String text = new SpeedReport("abc", List.of(Workload.GET), List.of(sample, sample)).text();
+        String text =
+                new SpeedReport("abc", List.of(Workload.GET), List.of(sample, sample), NO_QUIET)
+                        .text();
 
         assertThat(text).contains("LOSS beside abc: get, cold, CPU us.");
     }
@@ -101,7 +125,7 @@ class ScheduleTest {
                             phase(1, deviation),
                             phase(ratio, deviation)));
         }
-        return new SpeedReport("abc", ALL, samples);
+        return new SpeedReport("abc", ALL, samples, NO_QUIET);
     }
 
     private Sample.Phase phase(double ratio, double deviation) {
