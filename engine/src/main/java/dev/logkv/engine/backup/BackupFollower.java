@@ -305,7 +305,9 @@ final class BackupFollower implements AutoCloseable {
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
-            longer = present.copy(began, isLast);
+            // The caller of Backup.follow can restore a directory to the time of each cycle.
+            boolean recordsTime = isLast || (schedule.retention == null && isLocal());
+            longer = present.copy(began, isLast, recordsTime);
         } catch (ObjectStore.Failure outage) {
             Cleanup.after(outage, this::closeTail); // it has read what it could not copy
             throw outage;

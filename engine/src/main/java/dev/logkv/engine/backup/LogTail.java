@@ -34,8 +34,8 @@ final class LogTail implements AutoCloseable {
     private static final long IDLE_MILLIS = 60_000;
 
     /**
-     * How often an object store, which charges for requests, is told that the store is still idle,
-     * in milliseconds.
+     * The longest time between two commits that only record that the store is still idle, in
+     * milliseconds.
      */
     static final long HEARTBEAT_MILLIS = 60_000;
 
@@ -114,9 +114,11 @@ final class LogTail implements AutoCloseable {
      * Copies the records that are durable by now, and returns the extended backup.
      *
      * @param isLast whether to sync and copy the other records too
+     * @param recordsTime whether to record the time although no {@linkplain #heartbeatMillis
+     *     heartbeat} is due
      * @throws LogGap if the store has not retained all of them
      */
-    StoredBackup copy(long nowMillis, boolean isLast) throws IOException {
+    StoredBackup copy(long nowMillis, boolean isLast, boolean recordsTime) throws IOException {
         boolean isLonger = readOn(nowMillis, isLast);
         if (!isLonger && batches.isBeforeLoad()) {
             throw new IOException(
@@ -125,9 +127,19 @@ final class LogTail implements AutoCloseable {
         return write(
                 isLonger,
                 nowMillis,
-                isLast
-                        || repository.objects().isLocal()
-                        || Math.abs(nowMillis - backup.madeMillis()) >= HEARTBEAT_MILLIS);
+                recordsTime
+                        || Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis));
+    }
+
+    /**
+     * Returns the time between two commits for an idle store. An object store charges for each
+     * request. A commit to a directory only wears the disk, so there the time grows with the idle
+     * time, and a point in time shortly after a write soon becomes restorable.
+     */
+    private long heartbeatMillis(long nowMillis) {
+        return repository.objects().isLocal()
+                ? Math.min((nowMillis - lastMillis) / 2, HEARTBEAT_MILLIS)
+                : HEARTBEAT_MILLIS;
     }
 
     /**

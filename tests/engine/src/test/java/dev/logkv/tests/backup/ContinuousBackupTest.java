@@ -17,6 +17,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.testkit.FileOperation;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
@@ -60,6 +61,29 @@ class ContinuousBackupTest {
     private static void put(LogKV store, String text) {
         store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
         store.sync();
+    }
+
+    @Test
+    void cycle_idleStoreAndADirectory_writesLessAndLessOften_andStaysRestorable() {
+        try (LogKV store = site.open(STORE)) {
+            BackgroundBackup backup =
+                    site.backups.unstarted(
+                            STORE, new Policy(Duration.ofDays(1), Duration.ofHours(1), 1 << 20));
+            site.run(backup, 1);
+            put(store, "last");
+            long written = site.clock.millis();
+            site.run(backup, 5);
+            assertThat(site.textAt(written + 2_000)).isEqualTo("last");
+            site.run(backup, 120);
+            long renames = site.fs.count(FileOperation.RENAME);
+
+            site.run(backup, 300);
+
+            assertThat(site.fs.count(FileOperation.RENAME) - renames).isBetween(4L, 6L);
+            assertThat(backup.status().lag()).isLessThan(Duration.ofSeconds(3));
+            assertThat(site.textAt(site.clock.millis() - 62_000)).isEqualTo("last");
+            backup.finish();
+        }
     }
 
     @Test
