@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * by now.
  */
 final class SavedCommands {
+    /** How long a write may wait for a slow disk. */
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     private final Destination target;
     private final Writes writes;
     private final AtomicLong clock;
@@ -65,12 +69,7 @@ final class SavedCommands {
         try (LogKVServer server = LogKVServer.start(store, template.build());
                 var migration =
                         new Migration(
-                                login(server, password),
-                                all,
-                                SavedData.TIMEOUT,
-                                false,
-                                streams,
-                                false)) {
+                                login(server, password), all, TIMEOUT, false, streams, false)) {
             var saved = new SavedCommands(migration, clock);
             migration.run(() -> saved.load(libraries, parts));
             return saved.commands;

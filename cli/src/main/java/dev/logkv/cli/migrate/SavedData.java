@@ -18,7 +18,6 @@ import java.lang.foreign.ValueLayout;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -29,9 +28,6 @@ import java.util.regex.Pattern;
  * functions and the commands that follow need a server, which {@link SavedCommands} runs.
  */
 public final class SavedData {
-    /** How long a write may wait for a slow disk. */
-    static final Duration TIMEOUT = Duration.ofMinutes(10);
-
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
 
@@ -58,7 +54,11 @@ public final class SavedData {
         var data = new SavedData(streams);
         // Reads find only what this process has just written, so they need not verify it.
         Options options =
-                template.build().storeOptions().verifyReads(false).stallTimeout(TIMEOUT).build();
+                template.build()
+                        .storeOptions()
+                        .verifyReads(false)
+                        .stallTimeout(SavedCommands.TIMEOUT)
+                        .build();
         try (LogKV store = LogKV.open(directory, options)) {
             long snapshotBytes = data.loadSnapshot(files.getFirst(), store);
             var parts = new ArrayList<SavedCommands.Part>();
@@ -90,7 +90,7 @@ public final class SavedData {
     private long loadSnapshot(Path file, LogKV store) throws IOException {
         try (FileChannel channel = FileChannel.open(file);
                 Arena arena = Arena.ofConfined();
-                var progress = new ProgressReporter(streams, false, TIMEOUT)) {
+                var progress = new ProgressReporter(streams, false, SavedCommands.TIMEOUT)) {
             MemorySegment content =
                     channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             byte[] magic =
