@@ -19,6 +19,9 @@ public final class FeedHold {
     /** The last value written, which a failed write may also have left in the file. */
     private Hold attempted;
 
+    /** Whether this object has written the file, and its last write has succeeded. */
+    private boolean isWritten;
+
     FeedHold(Holds holds, Hold hold) {
         this.holds = holds;
         this.hold = hold;
@@ -65,7 +68,14 @@ public final class FeedHold {
     private void replace(Hold next) throws IOException {
         if (!isNamed() || isStillOwned()) {
             attempted = next;
-            holds.put(next);
+            boolean isInPlace = isWritten && next.from().segment() == hold.from().segment();
+            isWritten = false;
+            if (isInPlace) {
+                holds.overwrite(next);
+            } else {
+                holds.put(next);
+            }
+            isWritten = true;
         }
         hold = next;
     }

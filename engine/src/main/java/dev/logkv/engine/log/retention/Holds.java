@@ -53,14 +53,21 @@ public final class Holds {
      */
     public @Nullable Hold read(String name) throws IOException {
         String file = HoldFiles.name(name);
-        byte[] bytes = new byte[HoldFormat.BYTES];
         try (StoreFile stored = directory.openIfPresent(file)) {
             if (stored == null) {
                 return null;
             }
-            long count = stored.read(0, MemorySegment.ofArray(bytes));
-            return HoldFormat.read(MemorySegment.ofArray(bytes).asSlice(0, count), file, name);
+            try {
+                return read(stored, file, name);
+            } catch (LogKVException.Corruption torn) {
+                return read(stored, file, name); // the first read may have overlapped an overwrite
+            }
         }
+    }
+
+    private static Hold read(StoreFile stored, String file, String name) throws IOException {
+        MemorySegment bytes = MemorySegment.ofArray(new byte[HoldFormat.BYTES]);
+        return HoldFormat.read(bytes.asSlice(0, stored.read(0, bytes)), file, name);
     }
 
     /**
@@ -80,6 +87,26 @@ public final class Holds {
             throw failure;
         }
         directory.sync();
+    }
+
+    /**
+     * Like {@link #put}, but overwrites the existing file unless a copy of the store shares it.
+     * That writes one page to the disk, whereas a new file takes two commits of the file system's
+     * journal. It is atomic, because a hold is shorter than a sector.
+     *
+     * <p>The caller must have stored the file with {@link #put}, so that its name is durable. The
+     * hold must stay in its segment, because the store can see the change before it is durable.
+     */
+    public void overwrite(Hold hold) throws IOException {
+        String name = HoldFiles.name(hold.name());
+        try (StoreFile stored = directory.openIfPresent(name)) {
+            if (stored != null && stored.size() == HoldFormat.BYTES && directory.links(name) == 1) {
+                stored.write(0, MemorySegment.ofArray(HoldFormat.toBytes(hold)));
+                stored.fsync();
+                return;
+            }
+        }
+        put(hold);
     }
 
     /**

@@ -7,16 +7,23 @@ import dev.logkv.Durability;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
+import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Crashes at every I/O boundary while a change feed is created or acknowledged. The feed must
@@ -62,7 +69,46 @@ class FeedCrashTest {
     }
 
     @Test
-    void crashAnywhere_leavesAFeedThatMissesNothing() {
+    void acknowledge_withinASegment_isDurableWithoutANewFile_andSparesALinkedCopy()
+            throws IOException {
+        Path copy = Path.of("/copy");
+        try (fs;
+                LogKV db = SimulatedStore.open(fs, OPTIONS, 1, clock).db();
+                ChangeFeed feed = db.changes("f", FeedStart.oldest())) {
+            putAndAcknowledge(db, feed);
+            long renames = fs.count(FileOperation.RENAME);
+
+            putAndAcknowledge(db, feed);
+
+            assertThat(fs.count(FileOperation.RENAME)).isEqualTo(renames);
+            try (SimulatedFileSystem left = fs.boundary("power").powerLoss().open()) {
+                assertThat(nextSequence(left, SimulatedStore.PATH)).isEqualTo(3);
+            }
+
+            fs.linkAll(SimulatedStore.PATH, copy);
+            putAndAcknowledge(db, feed);
+
+            assertThat(nextSequence(fs, SimulatedStore.PATH)).isEqualTo(4);
+            assertThat(nextSequence(fs, copy)).isEqualTo(3);
+        }
+    }
+
+    private void putAndAcknowledge(LogKV db, ChangeFeed feed) {
+        put(db);
+        assertThat(FeedWords.words(feed)).hasSize(1);
+        feed.acknowledge();
+    }
+
+    private static long nextSequence(SimulatedFileSystem on, Path store) throws IOException {
+        try (Directory directory = on.openDirectory(store)) {
+            return new Holds(directory).read("feed f").from().nextSequence();
+        }
+    }
+
+    /** Without flushes, the feed stays in one segment, and overwrites its hold in place. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void crashAnywhere_leavesAFeedThatMissesNothing(boolean flushes) {
         LogKV db = SimulatedStore.open(fs, OPTIONS, 1, clock).db();
         put(db);
         int[] acknowledged = {0};
@@ -78,7 +124,9 @@ class FeedCrashTest {
                 acknowledged[0]++;
                 fs.onBoundary(null);
                 put(db);
-                db.flush();
+                if (flushes) {
+                    db.flush();
+                }
                 fs.onBoundary(
                         boundary ->
                                 boundary.images(0)
@@ -88,7 +136,7 @@ class FeedCrashTest {
         }
         fs.onBoundary(null);
         System.out.printf(Locale.ROOT, "crash images of feeds: %d\n", images);
-        assertThat(images).isGreaterThan(20);
+        assertThat(images).isGreaterThan(flushes ? 20 : 5);
         db.close();
         fs.close();
     }
