@@ -120,8 +120,8 @@ class LoadingTest {
         InetSocketAddress address = server.httpAddress().orElseThrow();
         String login = Base64.getEncoder().encodeToString("default:secret".getBytes(UTF_8));
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
-            String request = "GET %s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n";
-            socket.getOutputStream().write(request.formatted(path, login).getBytes(UTF_8));
+            String request = "GET " + path + " HTTP/1.0\r\nAuthorization: Basic " + login;
+            socket.getOutputStream().write((request + "\r\n\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
