@@ -26,6 +26,9 @@ record QuietCheck(List<Row> rows) {
     private static final int SECONDS = 10;
     private static final int LIBRARY_RATE = 10;
 
+    /** More KiB a second at the disk are a loss, whatever the base writes. */
+    private static final double DISK_KIB_MAX = 32;
+
     /** A cost is a loss if it exceeds the base's times a factor, plus a margin. */
     enum Cost {
         DISK("disk, KiB/s", 1.5, 16),
@@ -57,7 +60,8 @@ record QuietCheck(List<Row> rows) {
     record Row(String store, Cost cost, double checkout, double base) {
 
         boolean isLoss() {
-            return checkout > base * cost.factor + cost.margin;
+            return checkout > base * cost.factor + cost.margin
+                    || (cost == Cost.DISK && checkout > DISK_KIB_MAX);
         }
 
         String title() {

@@ -26,7 +26,7 @@ class ScheduleTest {
         var quiet =
                 new QuietCheck(
                         List.of(
-                                new QuietCheck.Row("server", QuietCheck.Cost.DISK, 68, 9),
+                                new QuietCheck.Row("server", QuietCheck.Cost.DISK, 68, 2_048),
                                 new QuietCheck.Row("node", QuietCheck.Cost.CPU, 12, 3)));
 
         var report = new SpeedReport("abc", List.of(), List.of(), quiet);

@@ -305,7 +305,7 @@ final class BackupFollower implements AutoCloseable {
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
-            // The caller of Backup.follow can restore a directory to the time of each cycle.
+            // Backup.follow, which has no retention, keeps a directory restorable to every cycle.
             boolean recordsTime = isLast || (schedule.retention == null && isLocal());
             longer = present.copy(began, isLast, recordsTime);
         } catch (ObjectStore.Failure outage) {

@@ -21,7 +21,7 @@ final class BurstDetector {
      */
     static final int QUIET_BYTES_MAX = RecordEncoder.CHUNK_BYTES_MAX - RecordFormat.HEADER_BYTES;
 
-    /** The most write calls in one millisecond, of which they take about a fifth. */
+    /** The most write calls in one millisecond. Together they take about 0.2 ms. */
     static final int CALLS_PER_MILLI_MAX = 64;
 
     /** The log's durable position when a writer last exceeded the rate limit, or -1. */

@@ -428,8 +428,10 @@ public final class Log {
     }
 
     /** Takes the maximum, since an fsync may finish after a later {@link #writeSynced}. */
-    private synchronized void isDurableTo(long position) {
-        durablePosition = Math.max(durablePosition, position);
+    private void isDurableTo(long position) {
+        synchronized (this) {
+            durablePosition = Math.max(durablePosition, position);
+        }
         syncWatch.wakeReaders();
     }
 

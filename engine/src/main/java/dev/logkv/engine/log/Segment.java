@@ -75,8 +75,8 @@ public final class Segment {
      */
     private @Nullable UninterruptibleOutput unsynced;
 
-    /** Whether opening {@link #unsynced} has been attempted. Guarded by this. */
-    private boolean isUnsyncedTried;
+    /** Whether {@link #unsynced} was opened, or found to be unsupported. Guarded by this. */
+    private boolean isUnsyncedKnown;
 
     /** Whether opening {@link #synced} has been attempted. Guarded by this. */
     private boolean isSyncedTried;
@@ -301,9 +301,8 @@ public final class Segment {
             }
             MappedReads.settle();
         } catch (IOException | InternalError failure) {
-            // A write call has failed. Or a mapped page was written back in between, and there is
-            // no
-            // space to dirty it again.
+            // Either a write call has failed, or a mapped page was written back in between and
+            // there is no space to dirty it again.
             if (isMapped || target == null) {
                 MappedStores.clear(bytes, offset, offset + length + markBytes);
                 checkCleared(bytes.get(Layouts.U32, offset + RecordFormat.LENGTH));
@@ -445,9 +444,9 @@ public final class Segment {
      * lock. Engine threads only.
      */
     public synchronized void openUnsynced(Directory directory) throws IOException {
-        if (!isUnsyncedTried) {
-            isUnsyncedTried = true;
+        if (!isUnsyncedKnown) {
             unsynced = directory.openOutput(name(), false);
+            isUnsyncedKnown = true;
         }
     }
 

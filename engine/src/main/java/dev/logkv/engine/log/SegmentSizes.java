@@ -42,13 +42,14 @@ public final class SegmentSizes {
     private SegmentSizes() {}
 
     /**
-     * Returns how many bytes the log of a quiet store collects before it is flushed.
+     * Returns how many bytes the log of a quiet store collects before it is flushed. That is at
+     * most half of the longest segment, so that a large idle store is flushed too.
      *
      * @param bytesMax the length of the longest segment
      */
     public static long quietFlush(long storeBytes, long bytesMax) {
         long least = Math.min(SECOND_BYTES, bytesMax / PART_OF_LONGEST);
-        return Math.max(least, Long.highestOneBit(storeBytes / PART_OF_STORE));
+        return Math.clamp(Long.highestOneBit(storeBytes / PART_OF_STORE), least, bytesMax / 2);
     }
 
     /**

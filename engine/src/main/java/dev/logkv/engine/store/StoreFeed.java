@@ -41,14 +41,14 @@ final class StoreFeed implements ChangeFeed {
     /** The initial polling interval in milliseconds; it doubles while no batch arrives. */
     private static final long POLL_MILLIS_MIN = 1;
 
-    /** The longest interval while the writer is another process, which cannot wake the feed. */
     private static final long POLL_MILLIS_MAX = 20;
 
     /**
-     * The longest interval while this process is the writer. Each of its fsyncs wakes the feed, and
-     * restarts the short intervals, because a batch or a bulk load becomes visible only afterwards.
+     * If this process is the writer, a feed also waits for its next fsync between two polls, for a
+     * time that doubles up to this. A bulk load becomes visible some time after its fsync, so each
+     * fsync restarts the short waits.
      */
-    private static final long IDLE_POLL_MILLIS_MAX = 2_000;
+    private static final long SYNC_WAIT_MILLIS_MAX = 2_000;
 
     /** The cap on the timeout of one call: a year. */
     private static final Duration PATIENCE_MAX = Duration.ofDays(365);
@@ -253,7 +253,7 @@ final class StoreFeed implements ChangeFeed {
     public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + min(timeout, PATIENCE_MAX).toNanos();
         long pause = POLL_MILLIS_MIN;
-        long pauseMax = storeReader == null ? IDLE_POLL_MILLIS_MAX : POLL_MILLIS_MAX;
+        long syncWait = POLL_MILLIS_MIN;
         while (true) {
             CountDownLatch synced = parts.writePath().syncWatch().next();
             ChangeBatch batch = poll();
@@ -261,9 +261,16 @@ final class StoreFeed implements ChangeFeed {
             if (batch != null || left <= 0) {
                 return deliver(batch);
             }
-            long millis = Math.min(pause, TimeUnit.NANOSECONDS.toMillis(left) + 1);
-            boolean isWoken = synced.await(millis, TimeUnit.MILLISECONDS);
-            pause = isWoken ? POLL_MILLIS_MIN : Math.min(2 * pause, pauseMax);
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(left) + 1;
+            Thread.sleep(Math.min(pause, leftMillis));
+            if (storeReader == null) {
+                long millis = Math.min(syncWait, leftMillis) - pause;
+                syncWait =
+                        synced.await(millis, TimeUnit.MILLISECONDS)
+                                ? POLL_MILLIS_MIN
+                                : Math.min(2 * syncWait, SYNC_WAIT_MILLIS_MAX);
+            }
+            pause = Math.min(2 * pause, POLL_MILLIS_MAX);
         }
     }
 

@@ -243,8 +243,8 @@ public final class ActiveSegment {
 
     /**
      * Like {@link #seal}, but always continues in a new file, which is short. Neither it nor a
-     * later segment contains bytes of an earlier one. Further writes return to full-size segments
-     * with the next roll.
+     * later segment contains bytes of an earlier one. A writer that fills it quickly returns to
+     * full-size segments with the next roll.
      */
     public long sealAndShrink() {
         lock.lock();

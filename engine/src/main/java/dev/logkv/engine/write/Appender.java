@@ -162,7 +162,7 @@ public final class Appender {
         try {
             log.active().openUnsynced(directory);
         } catch (IOException e) {
-            // Records keep going through the mapping.
+            // Records keep going through the mapping, and the next fsync tries again.
         }
     }
 

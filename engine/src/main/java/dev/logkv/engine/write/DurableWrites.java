@@ -169,8 +169,11 @@ public final class DurableWrites {
                     loser.acknowledge(); // only now, or its next attempt would read the same state
                 }
             }
-            if (group.size() == 1 && !health.isReadOnly()) {
-                appender.prepareAlone();
+            if (!health.isReadOnly()) {
+                appender.prepareCalls();
+                if (group.size() == 1) {
+                    appender.prepareAlone();
+                }
             }
             filled = active.checkIfDue();
         } finally {

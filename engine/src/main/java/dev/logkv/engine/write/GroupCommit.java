@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>While the store is open, this task issues the log's write and fsync calls, with three
  * exceptions: a flush may fsync a segment that values or a hold keep alive, the {@link Reclaimer}
  * fsyncs one for a hold created after the flush, and an uncontended synced writer writes on its own
- * thread. Callers never use a file channel, so an interrupt cannot close one.
+ * thread. A slow buffered writer also makes its own write calls. Callers never use a file channel,
+ * so an interrupt cannot close one.
  */
 public final class GroupCommit implements Task {
 

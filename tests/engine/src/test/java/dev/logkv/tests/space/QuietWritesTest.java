@@ -8,6 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Stats;
+import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -67,6 +68,32 @@ class QuietWritesTest {
         }
 
         assertThat(fs.count(FileOperation.WRITE) - before).isEqualTo(10);
+    }
+
+    @Test
+    void put_betweenFrequentSyncedWrites_takesAWriteCall() {
+        db.put(key(-1), value(-1, 20), Durability.SYNC);
+
+        assertThat(callsOf(1, 20)).isOne();
+    }
+
+    @Test
+    void put_afterTheFileCouldNotBeOpened_takesAWriteCallFromTheNextSyncOn() {
+        put(20);
+        fs.faults().failOnce(Set.of(FileOperation.OPEN), ".*\\.log", 1, Faults.Kind.IO_ERROR);
+        db.sync();
+        assertThat(callsOf(1, 20)).isZero();
+
+        db.sync();
+
+        assertThat(callsOf(1, 20)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "2048, 4", "1000000, 32"})
+    void quietFlush_growsWithTheStore_upToHalfASegment(long storeMebibytes, long mebibytes) {
+        assertThat(SegmentSizes.quietFlush(storeMebibytes * MEBIBYTE, 64 * MEBIBYTE))
+                .isEqualTo(mebibytes * MEBIBYTE);
     }
 
     @Test
