@@ -28,13 +28,7 @@ status=${answer#"$body"}
 printf %s "$body"
 [ "$status" != 200 ] || exit 0
 
-# The variables lack a password that --requirepass has set. The check then only shows that the server answers,
-# and for readiness, that it has finished loading Redis's files into a new store.
-if [ "$status" = 401 ] && [ -z "$password" ]; then
-    case $path in
-    /health) exit 0 ;;
-    /health/ready) [ -d "${LOGKV_DIR:-store}.loading" ] || [ -d store.loading ] || exit 0 ;;
-    esac
-fi
+# The variables lack a password that --requirepass has set. The check then only shows that the server answers.
+[ "$status" != 401 ] || [ -n "$password" ] || [ "$path" = /health/leader ] || exit 0
 echo "logkv-health: the server has answered with status $status" >&2
 exit 22 # as curl --fail does

@@ -109,15 +109,16 @@ final class Core {
     }
 
     /**
-     * Gives a loading server its store, and waits until requests run on it.
+     * Gives a loading server its store.
      *
+     * @return completes once requests run on the store
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
-    void endLoading(LocalBackend backend) {
+    CompletableFuture<?> endLoading(LocalBackend backend) {
         var overlay = new Overlay(backend.store(), Long.MAX_VALUE);
         Layout.initialize(overlay);
         backend.commit(overlay.drain(), false).join();
-        lanes.endLoading(backend, () -> stores.setStandalone(backend.store())).join();
+        return lanes.endLoading(backend, () -> stores.setStandalone(backend.store()));
     }
 
     /** Registers a connection, on the event loop; see {@link Clients#connect}. */

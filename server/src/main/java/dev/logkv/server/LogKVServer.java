@@ -236,7 +236,7 @@ public final class LogKVServer implements AutoCloseable {
         certificates.start();
         listener.startAccepting();
         if (port != null) {
-            port.start(loop);
+            port.start(loop, core.node().ticker());
         }
         Consumer<@Nullable Throwable> endNode = this::endNode;
         var _ =
@@ -349,7 +349,9 @@ public final class LogKVServer implements AutoCloseable {
             throw alreadyServed();
         }
         store = loaded;
-        core.endLoading(new LocalBackend(loaded, committer(loaded)));
+        CompletableFuture<?> served = core.endLoading(new LocalBackend(loaded, committer(loaded)));
+        var _ = ended.exceptionally(served::completeExceptionally); // the event loop may have died
+        served.join();
         backups.start();
     }
 

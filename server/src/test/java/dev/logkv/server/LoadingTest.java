@@ -92,6 +92,8 @@ class LoadingTest {
         assertThat(get("/health")).startsWith("HTTP/1.1 200").contains("is loading");
         assertThat(get("/health/ready")).startsWith("HTTP/1.1 503").contains("is loading");
         assertThat(get("/health/leader")).startsWith("HTTP/1.1 503");
+        assertThat(get("/health/ready", "")).startsWith("HTTP/1.1 503");
+        assertThat(get("/health", "")).startsWith("HTTP/1.1 401");
         assertThat(get("/status.json")).startsWith("HTTP/1.1 200").contains("is loading");
         assertThat(get("/metrics")).startsWith("HTTP/1.1 200").doesNotContain("logkv_writable");
 
@@ -99,6 +101,7 @@ class LoadingTest {
 
         assertThat(get("/health/ready")).startsWith("HTTP/1.1 200").endsWith("\nok\n");
         assertThat(get("/metrics")).contains("logkv_writable");
+        assertThat(get("/health/ready", "")).startsWith("HTTP/1.1 401");
     }
 
     @Test
@@ -117,8 +120,12 @@ class LoadingTest {
     }
 
     private String get(String path) throws IOException {
+        return get(path, "secret");
+    }
+
+    private String get(String path, String password) throws IOException {
         InetSocketAddress address = server.httpAddress().orElseThrow();
-        String login = Base64.getEncoder().encodeToString("default:secret".getBytes(UTF_8));
+        String login = Base64.getEncoder().encodeToString(("default:" + password).getBytes(UTF_8));
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
             String request = "GET " + path + " HTTP/1.0\r\nAuthorization: Basic " + login;
             socket.getOutputStream().write((request + "\r\n\r\n").getBytes(UTF_8));

@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Loads Redis's functions and replays the commands of its append-only file, on a private server.
- * That server's clock stands still, because a later command may extend a deadline that has passed
- * by now.
+ * That server's clock stays at the snapshot's time, or at the latest delivery of a stream entry,
+ * because a later command may extend a deadline that has passed by now.
  */
 final class SavedCommands {
     /** How long a write may wait for a slow disk. */

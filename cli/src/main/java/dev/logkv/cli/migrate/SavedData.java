@@ -158,7 +158,8 @@ public final class SavedData {
                     "cannot load "
                             + Subject.key(key.database(), key.name())
                             + ": "
-                            + e.getMessage());
+                            + e.getMessage()
+                            + ". If that is unexpected, check the file for corruption with redis-check-rdb");
         }
     }
 }

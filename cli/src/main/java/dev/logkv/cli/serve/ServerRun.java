@@ -177,7 +177,11 @@ final class ServerRun {
             try (Stores.Session session = openStore();
                     server) {
                 server.serve(session.db());
-                serveUntilStopped(server, session.db(), warmUp);
+                if (streams.isInterrupted()) {
+                    server.awaitClose(); // it has ended during the last steps of the load
+                } else {
+                    serveUntilStopped(server, session.db(), warmUp);
+                }
             }
         }
     }

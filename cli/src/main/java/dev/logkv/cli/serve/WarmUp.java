@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs requests on a scratch server, so that the JVM compiles their code before a load arrives. A
- * standalone server warms up while it already serves its clients. A node warms up before it starts,
- * and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
+ * Runs requests on a scratch server, so that the JVM compiles their code before heavy traffic
+ * arrives. A standalone server warms up while it already serves its clients. A node warms up before
+ * it starts, and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
  *
  * <p>The scratch server listens on a free loopback port, with a random password, and keeps its data
  * in a temporary directory. It shares nothing but the process with the real server. The warm-up is
@@ -36,12 +36,15 @@ final class WarmUp implements AutoCloseable {
     static final String PREFIX = "logkv-warm-up";
 
     /**
-     * The real server's input that ends a warm-up: about a thousand small requests. A load sends
-     * that at once, and then warms the server up itself. Health checks and a trickle do not.
+     * The real server's input that ends a warm-up: about a thousand small requests. Heavy traffic
+     * sends that at once, and then warms the server up itself. Health checks and a trickle do not.
      */
     static final long TRAFFIC_BYTES = 32 << 10;
 
-    /** Clients that were waiting for the server get this long to show whether they bring a load. */
+    /**
+     * Clients that were waiting for the server get this long to show whether they bring heavy
+     * traffic.
+     */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
     private static final Duration REQUESTS_TIME_MAX = Duration.ofMillis(2700);
@@ -86,7 +89,8 @@ final class WarmUp implements AutoCloseable {
      * @return completes when the warm-up has ended
      */
     CompletableFuture<?> startBeside(LongSupplier receivedBytes) {
-        long earlierBytes = receivedBytes.getAsLong(); // clients may have polled during a load
+        long earlierBytes =
+                receivedBytes.getAsLong(); // clients may have polled during the first load
         BooleanSupplier isNeedless =
                 () ->
                         stopRequest.isDone()

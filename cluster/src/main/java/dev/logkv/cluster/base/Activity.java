@@ -18,7 +18,7 @@ public final class Activity {
     /** The ticks since the last activity, up to {@link #TICKS_UNTIL_IDLE}. */
     private volatile int quietTicks;
 
-    /** It is closed while the node is idle. */
+    /** The latch on which the tasks wait while the node is idle. Activity opens it. */
     private volatile CountDownLatch active = new CountDownLatch(0);
 
     /** Records activity, and wakes the waiting tasks. Only the first call after a tick locks. */

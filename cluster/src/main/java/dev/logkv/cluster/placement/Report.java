@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others about itself, about twice a second, or once if it is idle.
+ * What a node tells the others about itself, about twice a second, or once a second if it is idle.
  *
  * @param run a random number for each start of the node
  * @param serial orders the reports of one run

@@ -25,7 +25,7 @@ public final class Reports {
     /** Every node asks every other, so a large cluster asks less often. */
     private static final long INTERVAL_MILLIS_PER_MEMBER = 20;
 
-    /** A report is old after this many intervals. */
+    /** A report is old after this many intervals, although an idle node asks only half as often. */
     private static final int MISSED_MAX = 4;
 
     private record Received(Report report, long nanos) {}

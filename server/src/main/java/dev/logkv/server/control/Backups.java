@@ -162,7 +162,7 @@ public final class Backups implements AutoCloseable {
         String reason = "a shard has had no up-to-date backup for ";
         List<String> stalls = new ArrayList<>();
         int active = 0;
-        long unfinished = 0;
+        long unfinished = cluster == null && running.isEmpty() ? 1 : 0; // the server is loading
         for (Map.Entry<Source, Running> each : running.entrySet()) {
             ContinuousBackup.Status status = each.getValue().backup.status();
             BackupDuty duty = each.getValue().duty;

@@ -110,7 +110,7 @@ final class Health {
     Page checkReady() {
         Topology current = topology.get();
         if (current == null) {
-            return isLoading() ? unavailable(LOADING) : check();
+            return isLoading() ? loading() : check();
         }
         var diagnosis = new Diagnosis(current);
         String reason = diagnosis.whyNotReady(current.self());
@@ -199,8 +199,13 @@ final class Health {
         return others.isEmpty() ? health : unavailable("this node does not lead shard " + others);
     }
 
+    /** Returns the answer to a readiness check while the server {@link #isLoading}. */
+    static Page loading() {
+        return unavailable(LOADING);
+    }
+
     /** Returns whether this is a standalone server that has no store yet. */
-    private boolean isLoading() {
+    boolean isLoading() {
         return topology.get() == null && stores.get().isEmpty();
     }
 

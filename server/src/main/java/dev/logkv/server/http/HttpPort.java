@@ -7,6 +7,7 @@ import dev.logkv.server.net.EventLoops;
 import dev.logkv.server.net.Listener;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.Ticker;
 import dev.logkv.server.spi.Cluster;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -111,12 +112,12 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /** Starts to answer requests, and to watch the event loop that runs the commands. */
-    public void start(ScheduledExecutorService commandLoop) {
+    public void start(ScheduledExecutorService commandLoop, Ticker ticker) {
         health.beat();
         var _ =
                 commandLoop.scheduleWithFixedDelay(
                         health::beat, 0, Health.BEAT_SECONDS, TimeUnit.SECONDS);
-        status.start(loop, commandLoop);
+        status.start(loop, ticker);
         listener.startAccepting();
     }
 
@@ -148,11 +149,16 @@ public final class HttpPort implements AutoCloseable {
 
     private Page answer(HttpRequest request) {
         Page refusal = access.refusal(request);
-        if (refusal != null) {
-            return refusal;
-        }
         String[] parts = request.uri().split("\\?", 2);
         String path = parts[0];
+        if (refusal != null) {
+            // The image's readiness check may lack the password, and then takes 401 for success.
+            boolean isUnready =
+                    refusal.status().equals(HttpResponseStatus.UNAUTHORIZED)
+                            && path.equals("/health/ready")
+                            && health.isLoading();
+            return isUnready ? Health.loading() : refusal;
+        }
         Function<String, Page> page = pages.getOrDefault(path, Assets.find(path));
         if (page == null) {
             return Page.text(

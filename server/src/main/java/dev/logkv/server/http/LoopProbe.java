@@ -1,18 +1,15 @@
 package dev.logkv.server.http;
 
 import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.Ticker;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
- * A periodic task on the commands' event loop. It measures how late it runs, which includes pauses
- * of the whole JVM, and copies the slow log, which only that thread may read. Thread-safe.
+ * Observes the ticks of the commands' event loop. It measures how late they run, which includes
+ * pauses of the whole JVM, and copies the slow log, which only that thread may read. A delay that
+ * is shorter than the time between two ticks may go unnoticed. Thread-safe.
  */
 final class LoopProbe {
-
-    /** The time between visits. A shorter delay of the event loop may go unnoticed. */
-    static final long INTERVAL_MILLIS = 100;
 
     /** How many slow commands the page shows; the default of {@code SLOWLOG GET}. */
     private static final int ENTRIES_MAX = 10;
@@ -21,22 +18,19 @@ final class LoopProbe {
     record SlowCommands(List<SlowLog.Entry> entries, long thresholdMicros) {}
 
     private final SlowLog slowLog;
-    private final LongSupplier nanos;
+    private final Ticker ticker;
     private volatile SlowCommands slowCommands;
-    private long visitNanos;
     private long delayNanosMax;
 
-    LoopProbe(SlowLog slowLog, LongSupplier nanos) {
+    LoopProbe(SlowLog slowLog, Ticker ticker) {
         this.slowLog = slowLog;
-        this.nanos = nanos;
+        this.ticker = ticker;
         slowCommands = new SlowCommands(List.of(), slowLog.thresholdMicros());
-        visitNanos = nanos.getAsLong();
     }
 
-    /** Must be called on the event loop, {@link #INTERVAL_MILLIS} after the previous visit. */
+    /** Must be called on the event loop, at the beginning of each tick. */
     synchronized void visit() {
         delayNanosMax = delayNanos();
-        visitNanos = nanos.getAsLong();
         try {
             slowCommands =
                     new SlowCommands(
@@ -60,7 +54,6 @@ final class LoopProbe {
     }
 
     private long delayNanos() {
-        long dueNanos = visitNanos + TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
-        return Math.max(delayNanosMax, nanos.getAsLong() - dueNanos);
+        return Math.max(delayNanosMax, ticker.overdueNanos());
     }
 }

@@ -11,6 +11,7 @@ import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.Ticker;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.Overlay;
@@ -57,11 +58,9 @@ final class StatusPage {
         latencies = statistics.measureLatencies();
     }
 
-    void start(ScheduledExecutorService httpLoop, ScheduledExecutorService commandLoop) {
-        probe = new LoopProbe(slowLog, System::nanoTime);
-        var _ =
-                commandLoop.scheduleWithFixedDelay(
-                        probe()::visit, 0, LoopProbe.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    void start(ScheduledExecutorService httpLoop, Ticker ticker) {
+        probe = new LoopProbe(slowLog, ticker);
+        ticker.observe(probe()::visit);
         var _ =
                 httpLoop.scheduleWithFixedDelay(
                         Shortage.periodic("sample for the status page", this::sample),

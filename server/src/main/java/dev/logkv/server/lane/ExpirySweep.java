@@ -55,7 +55,7 @@ final class ExpirySweep implements Chore {
     /** The reads for what the current run has missed. */
     private final List<Runnable> reads = new ArrayList<>();
 
-    private boolean isLoading;
+    private boolean isReading;
     private int futileRuns;
 
     ExpirySweep(Workspace work) {
@@ -67,7 +67,7 @@ final class ExpirySweep implements Chore {
     /** Deletes a bounded number of keys. */
     @Override
     public boolean sweep(Dispatcher dispatcher) {
-        boolean hasMore = !isLoading && isDue() && run(dispatcher);
+        boolean hasMore = !isReading && isDue() && run(dispatcher);
         if (keyspace.earliestDeadline() < keyspace.now() + LOOKAHEAD_MILLIS) {
             work.ticker().keepBusy();
         }
@@ -100,12 +100,12 @@ final class ExpirySweep implements Chore {
             return interrupted;
         }
         work.loaders().add(new Loaders.Load(List.copyOf(reads), this::endLoad));
-        isLoading = true;
+        isReading = true;
         return false;
     }
 
     private void endLoad() {
-        isLoading = false;
+        isReading = false;
         work.lane().scheduleSweep();
     }
 

@@ -23,6 +23,10 @@ public final class Ticker {
     private @Nullable Future<?> timer;
 
     private int ticksLeft;
+    private volatile Runnable observer = () -> {};
+
+    /** The time by which the next tick should have begun, as {@link System#nanoTime}. */
+    private volatile long dueNanos = nanosIn(IDLE_MILLIS);
 
     Ticker(ScheduledExecutorService loop) {
         this.loop = loop;
@@ -30,9 +34,20 @@ public final class Ticker {
 
     public void start(Runnable tick) {
         task = tick;
+        dueNanos = nanosIn(IDLE_MILLIS);
         var _ =
                 loop.scheduleWithFixedDelay(
                         this::idleTick, BUSY_MILLIS, IDLE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs an action at the beginning of each tick, while {@link #overdueNanos} refers to it. */
+    public void observe(Runnable action) {
+        observer = action;
+    }
+
+    /** Returns how late the next tick is, or a negative time. Any thread may call this. */
+    public long overdueNanos() {
+        return System.nanoTime() - dueNanos;
     }
 
     /** Uses the short interval for the next two seconds. */
@@ -54,12 +69,16 @@ public final class Ticker {
 
     private void idleTick() {
         if (timer == null) {
+            observer.run();
+            dueNanos = nanosIn(IDLE_MILLIS);
             task.run();
         }
     }
 
     private void busyTick() {
         timer = null;
+        observer.run();
+        dueNanos = nanosIn(IDLE_MILLIS);
         if (--ticksLeft > 0) {
             scheduleBusyTick();
         }
@@ -68,5 +87,10 @@ public final class Ticker {
 
     private void scheduleBusyTick() {
         timer = loop.schedule(this::busyTick, BUSY_MILLIS, TimeUnit.MILLISECONDS);
+        dueNanos = nanosIn(BUSY_MILLIS);
+    }
+
+    private static long nanosIn(long millis) {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

@@ -291,7 +291,9 @@ public final class InfoCommand {
         sum.accept("store_log_bytes", Stats::logBytes);
         sum.accept("store_table_bytes", stats -> stats.tree().bytes());
         report.addDecimal("store_compression_ratio", Stores.compressionRatio(all));
-        headroomBytes().ifPresent(bytes -> report.add("store_headroom_bytes", bytes));
+        if (!deployment.isLoading()) {
+            headroomBytes().ifPresent(bytes -> report.add("store_headroom_bytes", bytes));
+        }
         sum.accept("store_unsynced_bytes", Stats::unsyncedBytes);
         sum.accept("store_syncs", Stats::syncs);
         sum.accept("store_flushes", stats -> stats.tree().flushes());
