@@ -24,8 +24,9 @@ class WindowsLauncherTest {
         assertThat(System.LoggerFinder.getLoggerFinder()).isInstanceOf(OneLineLoggers.class);
     }
 
+    /** Omits the properties for making an AOT cache, which only the shell script does. */
     private static List<String> propertiesIn(String script) throws IOException {
-        return Pattern.compile("-D[\\w.]+=\\w*")
+        return Pattern.compile("-D(?!logkv\\.cache\\.)[\\w.]+=\\w*")
                 .matcher(Files.readString(FindJdkTest.root().resolve(script)))
                 .results()
                 .map(MatchResult::group)

@@ -288,20 +288,7 @@ final class Parts {
                             "--rounds 1 --seconds 0.2",
                             """
                             The longest wait of a writing client after a signal to the leader
-                            of three nodes. Every acknowledged write is read back."""),
-                    new Part(
-                            "quiet",
-                            "Small, quiet stores",
-                            250,
-                            List.of(LAUNCHER, REDIS, ETCD),
-                            "quiet --warm-up 20 --seconds 40",
-                            "--warm-up 0 --seconds 1",
-                            """
-                            What a process costs at a low write rate or without requests. The
-                            library runs in a JVM with a heap of 64 MiB, and so does SQLite, in
-                            WAL mode. LogKV and Redis fsync once a second unless they are
-                            synced, and SQLite only at its checkpoints. Each cluster has three
-                            members. The CPU time includes what the JIT compiler still does."""));
+                            of three nodes. Every acknowledged write is read back."""));
 
     private Parts() {}
 
