@@ -79,7 +79,9 @@ final class RedisImport {
     void load(List<Path> files, ServerOptions.Builder options, Streams streams) throws IOException {
         ServerLog.info("loading the data of Redis from " + files);
         try {
-            createStore(files, options, streams);
+            if (createStore(files, options, streams)) {
+                return;
+            }
         } catch (AccessDeniedException | FileNotFoundException e) {
             streams.say(
                     "the user %s must be able to read Redis's files, and to write to their directory"
@@ -90,6 +92,7 @@ final class RedisImport {
                     "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
             throw e;
         }
+        throw CommandFailure.unusable("another server is loading Redis's files into " + store);
     }
 
     private boolean checkUnchanged(List<Path> files) throws IOException {
@@ -110,14 +113,14 @@ final class RedisImport {
                         .formatted(files));
     }
 
-    private void createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
+    /** Returns false if another server is creating the store, or has just created it. */
+    private boolean createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
             throws IOException {
         Path scratch = Path.of(store + ".loading");
         Files.createDirectories(store.resolveSibling(""));
         try (FileChannel lock = FileChannel.open(receipt, CREATE, WRITE)) {
             if (lock.tryLock() == null || DiskStores.holdsStore(store)) {
-                throw CommandFailure.unusable(
-                        "another server is loading Redis's files into " + store);
+                return false;
             }
             try {
                 Directories.deleteTree(scratch);
@@ -133,6 +136,7 @@ final class RedisImport {
                 Directories.sync(store.resolveSibling(""));
                 ServerLog.info("loaded " + summary);
                 warnOfStale(files);
+                return true;
             } finally {
                 Directories.deleteTree(scratch);
             }

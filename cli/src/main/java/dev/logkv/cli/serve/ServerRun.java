@@ -166,6 +166,7 @@ final class ServerRun {
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
             interruptAtTheEnd(server, streams);
+            ServerLog.info("clients of " + format(server.address()) + " get LOADING for now");
             try {
                 redis.load(files, scratchOptions().scripts(given.has(SCRIPTS)), streams);
             } catch (Interruption _) {

@@ -102,7 +102,9 @@ final class WarmUp implements AutoCloseable {
                         OneLineLoggers.setThreadMuted(true);
                         String outcome = attempt(_ -> {}, isNeedless);
                         OneLineLoggers.setThreadMuted(false);
-                        ServerLog.info(outcome);
+                        if (!stopRequest.isDone()) {
+                            ServerLog.info(outcome);
+                        }
                     }
                 };
         ended = CompletableFuture.runAsync(work, THREADS);
