@@ -23,6 +23,9 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
+    /** A standalone server has begun its warm-up this long after its start. */
+    private static final Duration WARM_UP_DELAY = Duration.ofMillis(1_200);
+
     /** A server's warm-up and the compilations that it causes end within this time. */
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
@@ -94,6 +97,7 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
         long began = System.nanoTime();
         server.start(arguments);
         double seconds = Part.secondsSince(began);
+        Thread.sleep(WARM_UP_DELAY); // or its warm-up would slow the start of the next store
         server.settle(SETTLE_LIMIT);
         return of(name, List.of(server), seconds, NO_CLIENT);
     }
