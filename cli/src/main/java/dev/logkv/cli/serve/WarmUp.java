@@ -102,9 +102,7 @@ final class WarmUp implements AutoCloseable {
                         OneLineLoggers.setThreadMuted(true);
                         String outcome = attempt(_ -> {}, isNeedless);
                         OneLineLoggers.setThreadMuted(false);
-                        if (!stopRequest.isDone()) {
-                            ServerLog.info(outcome);
-                        }
+                        ServerLog.info(outcome);
                     }
                 };
         ended = CompletableFuture.runAsync(work, THREADS);
