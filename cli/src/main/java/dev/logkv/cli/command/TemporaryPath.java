@@ -68,8 +68,11 @@ public final class TemporaryPath implements AutoCloseable {
                     Directories.deleteTree(other);
                 }
             }
-        } catch (IOException | UncheckedIOException | DirectoryIteratorException _) {
-            // Another process may be deleting them too.
+        } catch (IOException
+                | UncheckedIOException
+                | DirectoryIteratorException
+                | UnsupportedOperationException _) {
+            // Another process may be deleting them too, or the file system has no owners.
         }
     }
 
