@@ -183,6 +183,7 @@ final class Commands {
                         node.slowLog(),
                         node.tracking().table(),
                         node.pubSub(),
+                        node.staleReads(),
                         deployment,
                         nodeLimits),
                 node.statistics(),

@@ -119,6 +119,7 @@ public final class LogKVServer implements AutoCloseable {
             node.clients().setKeepAliveSeconds(options.get(Option.KEEP_ALIVE_SECONDS));
             node.pubSub().setNotifications(options.get(Option.NOTIFICATIONS));
             node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));
+            node.staleReads().setAllowed(options.get(Option.STALE_READS));
             Backend home =
                     store != null
                             ? new LocalBackend(store, decorator.apply(committer(store)))

@@ -121,6 +121,7 @@ final class Option<T> {
     static final Option<String> ZONE = word("zone").orElse(POLICY.zone());
     static final Option<String> SENTINEL_NAME = word("Sentinel name");
     static final Option<Boolean> LOCAL_EVENTS = of(false);
+    static final Option<Boolean> STALE_READS = of(true);
     static final Option<Duration> ELECTION_TIMEOUT =
             Option.<Duration>ranged(
                             "the election timeout in milliseconds", Duration::toMillis, 200, 60_000)

@@ -353,6 +353,15 @@ public final class ServerOptions {
         }
 
         /**
+         * Sets whether a follower that reaches no leader serves reads from its own data, which may
+         * be stale. It does by default; otherwise it redirects or refuses them. {@code CONFIG SET
+         * replica-serve-stale-data} overrides this until the server stops.
+         */
+        public Builder replicaServeStaleData(boolean serves) {
+            return set(Option.STALE_READS, serves);
+        }
+
+        /**
          * Sets whether clients may send {@code SHUTDOWN}, which they may not by default. It makes
          * {@link LogKVServer#awaitClose} return, and the program must then close the server.
          */

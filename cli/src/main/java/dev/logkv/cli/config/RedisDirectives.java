@@ -17,6 +17,7 @@ final class RedisDirectives {
                     "requirepass", Schema.PASSWORD,
                     "aclfile", "acl-file",
                     "maxclients", "max-clients",
+                    "slave-serve-stale-data", "replica-serve-stale-data",
                     "unixsocket", "unix-socket",
                     "unixsocketperm", "unix-socket-mode");
 

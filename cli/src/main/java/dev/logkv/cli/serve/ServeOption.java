@@ -99,6 +99,10 @@ enum ServeOption {
     LOCAL_KEYSPACE_EVENTS(
             toggle().sets(() -> ServerOptions.Builder::localKeyspaceEvents),
             "In a cluster, send each keyspace event only to the subscribers on its key's master, as Redis Cluster does. Default: to those on all nodes."),
+    REPLICA_SERVE_STALE_DATA(
+            toggle().with(option -> option.negatable(true))
+                    .sets(() -> ServerOptions.Builder::replicaServeStaleData),
+            "In a cluster, let a follower that reaches no leader serve reads, which may be stale. Otherwise it redirects or refuses them. Default: yes."),
     BACKUP(
             value("REPOSITORY", BackupLocation.class)
                     .neededBy("--restore-if-empty and the --backup-* options"),

@@ -42,6 +42,8 @@ class RedisSettingsTest {
                 "--appendfsync ALWAYS                            | sync yes",
                 "--appendfsync always --appendfsync no           | # sync: no",
                 "--maxclients 9                                  | max-clients 9",
+                "--replica-serve-stale-data no                   | replica-serve-stale-data no",
+                "--slave-serve-stale-data no                     | replica-serve-stale-data no",
                 "--lua-time-limit 9000                           | script-time 9000ms",
                 "--lua-time-limit 100                            | # script-time: 5s",
                 "--maxmemory 1gb --maxmemory-policy volatile-lfu | max-disk 2048M",

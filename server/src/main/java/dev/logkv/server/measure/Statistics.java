@@ -40,7 +40,9 @@ public final class Statistics {
         /** Times that a request has waited for the disk while other clients were served. */
         TOTAL_PARKS,
         /** Commands and sweeps that have waited for the disk on the event loop, delaying all. */
-        TOTAL_INLINE_READS
+        TOTAL_INLINE_READS,
+        /** Reads that a follower has served although no leader had confirmed its data. */
+        STALE_READS
     }
 
     /** A current value. Its name in lower case is its field in {@code INFO}. */

@@ -34,6 +34,7 @@ public record Node(
         Tracking tracking,
         Acl acl,
         Pause pause,
+        StaleReads staleReads,
         Ticker ticker) {
 
     public static Node create(
@@ -69,6 +70,7 @@ public record Node(
                 tracking,
                 new Acl(users, clients, pubSub, clock, loop),
                 new Pause(loop),
+                new StaleReads(),
                 new Ticker(loop));
     }
 }

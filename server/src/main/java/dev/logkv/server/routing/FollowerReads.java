@@ -5,7 +5,10 @@ import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.StaleReads;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.Replica.Freshness;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FollowerReads {
     private final Replica replica;
     private final Executor loop;
+    private final StaleReads staleReads;
+    private final Statistics statistics;
 
     /** The clock of arrivals: the number of catch-ups that the node has begun. */
     private final AtomicLong begun;
@@ -28,21 +33,28 @@ final class FollowerReads {
 
     // The last catch-up that has ended, and its result.
     private long ended;
-    private boolean isBehind;
+    private Freshness freshness = Freshness.BEHIND;
 
     // The same, before the round took its snapshot.
     private long endedBeforeRound;
-    private boolean wasBehind;
+    private Freshness freshnessBeforeRound = Freshness.BEHIND;
 
-    FollowerReads(Replica replica, Executor loop, AtomicLong begun) {
+    FollowerReads(
+            Replica replica,
+            Executor loop,
+            AtomicLong begun,
+            StaleReads staleReads,
+            Statistics statistics) {
         this.replica = replica;
         this.loop = loop;
         this.begun = begun;
+        this.staleReads = staleReads;
+        this.statistics = statistics;
     }
 
     void beginRound() {
         endedBeforeRound = ended;
-        wasBehind = isBehind;
+        freshnessBeforeRound = freshness;
     }
 
     /**
@@ -62,9 +74,16 @@ final class FollowerReads {
         return true;
     }
 
-    /** Returns whether the leader must serve the reads that the current round does not hold. */
-    boolean isBehind() {
-        return wasBehind;
+    /**
+     * Returns whether the follower serves a read that the current round does not hold, and counts
+     * the read if it may be stale. Otherwise the leader must serve it.
+     */
+    boolean admit() {
+        if (freshnessBeforeRound == Freshness.CUT_OFF && staleReads.areAllowed()) {
+            statistics.add(Statistics.Counter.STALE_READS, 1);
+            return true;
+        }
+        return freshnessBeforeRound == Freshness.CURRENT;
     }
 
     private void catchUp() {
@@ -72,8 +91,8 @@ final class FollowerReads {
         var _ = replica.catchUp().thenAccept(result -> loop.execute(() -> release(number, result)));
     }
 
-    private void release(long number, Replica.Freshness result) {
-        isBehind = result == Replica.Freshness.BEHIND;
+    private void release(long number, Freshness result) {
+        freshness = result;
         ended = number;
         isCatchingUp = false;
         for (Client client : List.copyOf(waiting)) {

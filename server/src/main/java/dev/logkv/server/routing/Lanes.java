@@ -279,7 +279,9 @@ public final class Lanes {
     }
 
     void attach(Replica replica) {
-        var reads = new FollowerReads(replica, node.loop(), catchUps);
+        var reads =
+                new FollowerReads(
+                        replica, node.loop(), catchUps, node.staleReads(), node.statistics());
         var backend =
                 new ReplicaBackend(
                         replica,

@@ -141,7 +141,7 @@ final class Router {
             if (reads.hold(client, request)) {
                 return null;
             }
-            if (!reads.isBehind()) {
+            if (reads.admit()) {
                 return new Pending(request, lane);
             }
         }

@@ -80,7 +80,9 @@ public interface Replica extends Committer {
         CURRENT,
         /** It lacks writes that a leader has, or the replica has stopped. Reads are redirected. */
         BEHIND,
-        /** No leader has answered in time. The store is read as it is. */
+        /**
+         * No leader has answered in time. The store is read as it is, if stale reads are allowed.
+         */
         CUT_OFF
     }
 }

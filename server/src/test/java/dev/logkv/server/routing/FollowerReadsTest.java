@@ -54,6 +54,23 @@ class FollowerReadsTest {
         assertThat(client.run("GET b")).isEqualTo("nil");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void read_whileCutOff_isRedirectedIfStaleReadsAreForbidden(boolean byOption) throws Exception {
+        if (byOption) {
+            node.restart(1, options -> options.replicaServeStaleData(false));
+        } else {
+            assertThat(node.run("CONFIG SET replica-serve-stale-data no")).isEqualTo("+OK");
+        }
+        Effects write = unapplied("SET b new");
+        RespClient client = readOnlyClient();
+
+        assertThat(afterCatchUp(client, "GET b", Freshness.CUT_OFF)).startsWith("-MOVED");
+        replica().apply(write);
+        assertThat(afterCatchUp(client, "GET b", Freshness.CURRENT)).isEqualTo("new");
+        assertThat(node.run("CONFIG GET slave-serve*")).isEqualTo("[slave-serve-stale-data, no]");
+    }
+
     @Test
     void transaction_seesWhatWasAppliedBeforeItsExec() throws Exception {
         Effects write = unapplied("SET b new");
@@ -123,6 +140,13 @@ class FollowerReadsTest {
         node.cluster().setLeader(0, OTHER);
         replica().holdCatchUps(true);
         return commit.effects();
+    }
+
+    private String afterCatchUp(RespClient client, String command, Freshness result)
+            throws InterruptedException {
+        client.sendRaw(command + "\r\n").flush();
+        replica().awaitCatchUp().complete(result);
+        return client.read();
     }
 
     private long receivedBytes() {

@@ -64,17 +64,10 @@ public final class LatencyCommands {
                         Long.MAX_VALUE,
                         spikes::thresholdMillis,
                         spikes::setThresholdMillis),
-                new Setting(
-                        List.of("latency-tracking"),
-                        () -> statistics.tracksDurations() ? "yes" : "no",
-                        text -> statistics.setTracksDurations(isYes(text))));
-    }
-
-    private static boolean isYes(String text) {
-        if (!text.equalsIgnoreCase("yes") && !text.equalsIgnoreCase("no")) {
-            throw new IllegalArgumentException("argument must be 'yes' or 'no'");
-        }
-        return text.equalsIgnoreCase("yes");
+                Setting.toggle(
+                        "latency-tracking",
+                        statistics::tracksDurations,
+                        statistics::setTracksDurations));
     }
 
     private void latest(Call call) {

@@ -4,6 +4,7 @@ import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -31,6 +32,14 @@ public record Setting(List<String> names, Supplier<String> getter, Consumer<Stri
                         throw new IllegalArgumentException(reason);
                     }
                 });
+    }
+
+    /** Returns a setting whose value is {@code yes} or {@code no}. */
+    static Setting toggle(String name, BooleanSupplier getter, Consumer<Boolean> setter) {
+        return new Setting(
+                List.of(name),
+                () -> getter.getAsBoolean() ? "yes" : "no",
+                text -> setter.accept(isYes(text)));
     }
 
     static Setting integer(
@@ -66,6 +75,13 @@ public record Setting(List<String> names, Supplier<String> getter, Consumer<Stri
                     }
                     setter.accept(value);
                 });
+    }
+
+    private static boolean isYes(String text) {
+        if (!text.equalsIgnoreCase("yes") && !text.equalsIgnoreCase("no")) {
+            throw new IllegalArgumentException("argument must be 'yes' or 'no'");
+        }
+        return text.equalsIgnoreCase("yes");
     }
 
     private static long parseInteger(String text) {

@@ -10,6 +10,7 @@ import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.SlowLog;
+import dev.logkv.server.node.StaleReads;
 import dev.logkv.server.node.TrackingTable;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.stream.StreamNodeLimits;
@@ -38,13 +39,14 @@ public final class Settings {
             SlowLog slowLog,
             TrackingTable tracked,
             PubSub pubSub,
+            StaleReads staleReads,
             Deployment deployment,
             StreamNodeLimits nodeLimits) {
         return Stream.of(
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
                         LatencyCommands.settings(statistics),
-                        List.of(evictionPolicy(deployment.diskBound())),
+                        List.of(evictionPolicy(deployment.diskBound()), staleReads(staleReads)),
                         fixed(deployment),
                         connections(clients, deployment),
                         encodingThresholds())
@@ -165,6 +167,11 @@ public final class Settings {
                 List.of("maxmemory-policy"),
                 () -> bound.policy().label(),
                 text -> bound.setPolicy(EvictionPolicy.parse(text)));
+    }
+
+    private static Setting staleReads(StaleReads reads) {
+        return Setting.toggle("replica-serve-stale-data", reads::areAllowed, reads::setAllowed)
+                .withAlias("slave-serve-stale-data");
     }
 
     private static List<Setting> fixed(Deployment deployment) {
