@@ -48,7 +48,8 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
         List<String> commands = commandsOf(request.uri());
         boolean needsPassword =
                 isExposed && user != null && user.isOpen() && commands.equals(OF_STATUS);
-        if (needsPassword && !(acl.hasFile() && authorization.isEmpty())) {
+        boolean hasOtherUsers = acl.hasFile() || acl.users().all().size() > 1;
+        if (needsPassword && !(hasOtherUsers && authorization.isEmpty())) {
             return Page.text(
                     HttpResponseStatus.FORBIDDEN,
                     "without a password, only /health and /metrics are served");
@@ -114,8 +115,9 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
         if (pair.length < 2) {
             return users.anonymous();
         }
-        // Without a file there is only one user, so its name does not matter.
-        boolean isNamed = acl.hasFile() && !pair[0].isEmpty();
+        // Without a file, any unknown name stands for the default user.
+        boolean isNamed =
+                acl.hasFile() ? !pair[0].isEmpty() : users.find(Text.bytes(pair[0])) != null;
         return users.authenticate(
                 isNamed ? Text.bytes(pair[0]) : DEFAULT_USER, Text.bytes(pair[1]));
     }
