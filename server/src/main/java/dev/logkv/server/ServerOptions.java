@@ -144,6 +144,7 @@ public final class ServerOptions {
     UserSource users() {
         return new UserSource(
                 find(Option.ACL_FILE),
+                List.of(),
                 Commands.NAMES,
                 find(Option.PASSWORD),
                 get(Option.ALLOW_NO_PASSWORD) ? null : ports.exposedAddress());

@@ -4,21 +4,26 @@ import dev.logkv.server.resp.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file in the syntax of Redis's {@code ACL SAVE}, with comments and blank lines. */
+/** Reads and writes files in the syntax of Redis's {@code ACL SAVE}. */
 public final class AclFile {
 
     /** A client that has not authenticated cannot send a longer name. */
@@ -63,6 +68,51 @@ public final class AclFile {
         return List.copyOf(users.values());
     }
 
+    /**
+     * Replaces a file durably and atomically, with the same permissions. Its comments are lost.
+     *
+     * @throws IllegalArgumentException if it would be too large to read
+     * @throws UncheckedIOException if it cannot be written
+     */
+    static void write(Path file, List<User> users) {
+        String text =
+                users.stream().map(user -> user.describe() + "\n").collect(Collectors.joining());
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > FILE_BYTES_MAX) {
+            throw new IllegalArgumentException("the ACL file would be larger than 4 MiB");
+        }
+        try {
+            replace(Files.exists(file) ? file.toRealPath() : file.toAbsolutePath(), bytes);
+        } catch (IOException e) {
+            throw failure("write", file, e);
+        }
+    }
+
+    /** Returns whether a name or a rule can be written to a file, and be read as the same word. */
+    static boolean isWord(String text) {
+        return text.matches("[^ \\t\ufffd]+") && !INVISIBLE.matcher(text).find();
+    }
+
+    private static void replace(Path file, byte[] bytes) throws IOException {
+        Path directory = Objects.requireNonNull(file.getParent());
+        boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        Path temporary = Files.createTempFile(directory, "users", ".tmp"); // only for its owner
+        try {
+            Files.write(temporary, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            if (isPosix && Files.exists(file)) {
+                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        if (isPosix) { // Windows cannot open a directory
+            try (FileChannel entries = FileChannel.open(directory)) {
+                entries.force(true);
+            }
+        }
+    }
+
     /** Returns null for a blank line or a comment. */
     private static @Nullable User parse(String line, CommandNames names) {
         if (line.matches("#\\p{XDigit}{64}(\\s.*)?")) {
@@ -88,10 +138,7 @@ public final class AclFile {
             throw new IllegalArgumentException(
                     "a line must be 'user NAME RULE ...', or a comment that starts with #");
         }
-        if (words.get(1).matches("[>#].*")) {
-            throw new IllegalArgumentException("the user's name must precede the password");
-        }
-        return UserRules.parse(words.get(1), words.subList(2, words.size()), names);
+        return new UserRules(words.get(1), names, false).apply(words.subList(2, words.size()));
     }
 
     private static String text(Path file) {
@@ -117,13 +164,18 @@ public final class AclFile {
             }
             return bytes;
         } catch (IOException e) {
-            String reason =
-                    switch (e) {
-                        case NoSuchFileException _ -> "no such file";
-                        case AccessDeniedException _ -> "permission denied";
-                        default -> e.getMessage();
-                    };
-            throw new UncheckedIOException("cannot read the ACL file " + file + ": " + reason, e);
+            throw failure("read", file, e);
         }
+    }
+
+    private static UncheckedIOException failure(String verb, Path file, IOException cause) {
+        String reason =
+                switch (cause) {
+                    case NoSuchFileException _ -> "no such file";
+                    case AccessDeniedException _ -> "permission denied";
+                    default -> cause.getMessage();
+                };
+        return new UncheckedIOException(
+                "cannot " + verb + " the ACL file " + file + ": " + reason, cause);
     }
 }

@@ -47,6 +47,7 @@ final class CommandRules {
                 || CommandNames.isEmptyCategory(name)
                 || names.contains(name)
                 || (allows && names.isWithArgument(name))) {
+            rules.removeIf(earlier -> earlier.name().equals(name)); // it would never decide
             rules.add(new Rule(allows, name, category));
         } else if (names.isWithArgument(name)) {
             throw new IllegalArgumentException(

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A name, the hashes of its passwords, and its permissions. Immutable and thread-safe. */
@@ -38,10 +39,25 @@ public final class User {
 
     /** Returns a default user with all permissions. */
     static User unrestricted(String passwordRule) {
-        return UserRules.parse(
-                DEFAULT_NAME,
-                List.of("on", passwordRule, "~*", "bucket~*", "&*", "+@all"),
-                CommandNames.NONE);
+        return new UserRules(DEFAULT_NAME, CommandNames.NONE, false)
+                .apply(List.of("on", passwordRule, "~*", "bucket~*", "&*", "+@all"));
+    }
+
+    /**
+     * Returns the user that the arguments of {@code ACL SETUSER} define.
+     *
+     * @param earlier the user to which the rules are added, or null
+     * @throws IllegalArgumentException if the name or a rule is invalid. The message has no
+     *     password
+     */
+    public static User of(
+            String name, @Nullable User earlier, List<byte[]> rules, CommandNames names) {
+        var user = new UserRules(name, names, true);
+        if (earlier != null) {
+            // Selectors are shared by threads, so they are copied by way of their text.
+            var _ = user.apply(Stream.of(earlier.describe().split(" ")).skip(2).toList());
+        }
+        return user.applyArguments(rules);
     }
 
     public String name() {

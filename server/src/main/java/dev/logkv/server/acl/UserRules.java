@@ -1,10 +1,13 @@
 package dev.logkv.server.acl;
 
+import dev.logkv.server.resp.Text;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +18,9 @@ final class UserRules {
     private static final String HOW_TO_HASH =
             "write # and its SHA-256 hash instead, which this prints: printf %s 'PASSWORD' | sha256sum";
 
+    private final String name;
     private final CommandNames names;
+    private final boolean takesClearText;
     private final Set<String> hashes = new LinkedHashSet<>();
     private final List<Selector> selectors = new ArrayList<>(List.of(new Selector()));
     private boolean enabled;
@@ -27,26 +32,75 @@ final class UserRules {
     /** The number of the current rule, from 1 on. */
     private int position;
 
-    private UserRules(CommandNames names) {
+    /**
+     * Starts with a user that is off, and has neither passwords nor permissions.
+     *
+     * @param takesClearText whether a rule may have a password instead of its hash
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    UserRules(String name, CommandNames names, boolean takesClearText) {
+        if (name.matches("(?s)[>#].*")) {
+            throw new IllegalArgumentException("the user's name must precede the password");
+        }
+        if (!AclFile.isWord(name)) {
+            throw new IllegalArgumentException(
+                    "Usernames can't contain spaces or null characters, and must be visible UTF-8 text");
+        }
+        this.name = name;
         this.names = names;
+        this.takesClearText = takesClearText;
     }
 
     /**
-     * Returns the user that some rules define.
+     * Applies the words of a line, and returns the user.
      *
      * @throws IllegalArgumentException for the first rule that cannot be honored
      */
-    static User parse(String name, List<String> rules, CommandNames names) {
-        var user = new UserRules(names);
-        rules.forEach(user::apply);
-        if (user.open != null) {
-            throw new IllegalArgumentException("a selector lacks its closing parenthesis");
+    User apply(List<String> words) {
+        for (String word : words) {
+            position++;
+            applyWord(word);
         }
-        return new User(name, user.enabled, user.acceptsAnyPassword, user.hashes, user.selectors);
+        return finish();
     }
 
-    private void apply(String rule) {
-        position++;
+    /**
+     * Applies the arguments of a command like words. A password may have any bytes, and a selector
+     * may be one argument.
+     */
+    User applyArguments(List<byte[]> arguments) {
+        for (byte[] argument : arguments) {
+            position++;
+            String rule = new String(argument, StandardCharsets.UTF_8);
+            if (open == null && isClearText(rule)) {
+                applyWord(Text.of(argument));
+            } else if (open != null || rule.startsWith("(")) {
+                Stream.of(rule.split(" +")).forEach(this::applyIfWritable);
+            } else {
+                applyIfWritable(rule);
+            }
+        }
+        return finish();
+    }
+
+    private User finish() {
+        if (open != null) {
+            throw new IllegalArgumentException("a selector lacks its closing parenthesis");
+        }
+        position = 0;
+        return new User(name, enabled, acceptsAnyPassword, hashes, selectors);
+    }
+
+    private void applyIfWritable(String rule) {
+        if (AclFile.isWord(rule) && !isClearText(rule)) {
+            applyWord(rule);
+        } else if (!rule.isEmpty()) {
+            throw invalid(
+                    "has a space, an invisible character, invalid UTF-8 or a misplaced password");
+        }
+    }
+
+    private void applyWord(String rule) {
         if (open != null) {
             applyInSelector(open, rule);
         } else if (rule.startsWith("(")) {
@@ -61,7 +115,8 @@ final class UserRules {
     private void applyInSelector(Selector selector, String word) {
         open = word.endsWith(")") ? null : selector;
         String rule = open == null ? word.substring(0, word.length() - 1) : word;
-        if (!rule.isEmpty() && !selector.apply(rule, names)) {
+        // A further parenthesis would close the selector when the user's description is read.
+        if (rule.endsWith(")") || (!rule.isEmpty() && !selector.apply(rule, names))) {
             throw invalid("is in a selector, but not about commands, keys, buckets or channels");
         }
     }
@@ -89,12 +144,11 @@ final class UserRules {
 
     private boolean applyPasswordRule(String rule) {
         switch (rule.charAt(0)) {
-            case '>', '<' -> throw invalid("has a password in clear text; " + HOW_TO_HASH);
-            case '#' -> {
+            case '#', '>' -> {
                 hashes.add(hash(rule));
                 acceptsAnyPassword = false;
             }
-            case '!' -> {
+            case '!', '<' -> {
                 if (!hashes.remove(hash(rule))) {
                     throw invalid("removes a password that the user does not have");
                 }
@@ -112,11 +166,21 @@ final class UserRules {
     }
 
     private String hash(String rule) {
+        if (isClearText(rule)) {
+            if (!takesClearText) {
+                throw invalid("has a password in clear text; " + HOW_TO_HASH);
+            }
+            return Users.hash(Text.bytes(rule.substring(1)));
+        }
         if (!rule.matches(".\\p{XDigit}{64}")) {
             throw invalid(
                     "is not a SHA-256 hash of 64 hexadecimal digits; a comment needs a line of its own");
         }
         return rule.substring(1).toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isClearText(String rule) {
+        return rule.startsWith(">") || rule.startsWith("<");
     }
 
     private IllegalArgumentException invalid(String problem) {

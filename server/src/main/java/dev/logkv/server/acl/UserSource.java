@@ -7,17 +7,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server's users come from. Thread-safe.
+ * Where a server's users come from, and which users it accepts. Thread-safe.
  *
- * <p>The default user is the file's, or else an unrestricted one with the password. Without either
- * it is off if there is a file, and needs no password if there is none.
+ * <p>The default user is the one that is defined, or else an unrestricted one with the password.
+ * Without either it is off if there is a file, and needs no password if there is none.
  */
 public final class UserSource {
 
     /** Neither a file nor a password. */
-    public static final UserSource OPEN = new UserSource(null, CommandNames.NONE, null, null);
+    public static final UserSource OPEN =
+            new UserSource(null, List.of(), CommandNames.NONE, null, null);
 
     private final @Nullable Path file;
+    private final List<User> given;
     private final CommandNames names;
     private final @Nullable User passwordUser;
     private final @Nullable String exposedAddress;
@@ -25,17 +27,24 @@ public final class UserSource {
     /**
      * Creates a source.
      *
-     * @param names what the file's rules may name
+     * @param given the users of a server without a file
+     * @param names what rules may name
      * @param password the default user's
      * @param exposedAddress where other machines can connect without a certificate, if anywhere.
      *     Every user then needs a password
      */
     public UserSource(
             @Nullable Path file,
+            List<User> given,
             CommandNames names,
             @Nullable String password,
             @Nullable String exposedAddress) {
+        if (file != null && !given.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "users are defined both in the settings and by an ACL file; move them all into that file");
+        }
         this.file = file;
+        this.given = given;
         this.names = names;
         this.exposedAddress = exposedAddress;
         passwordUser =
@@ -57,11 +66,13 @@ public final class UserSource {
      */
     public Users read() {
         if (file == null) {
-            if (passwordUser == null && exposedAddress != null) {
+            given.forEach(this::check);
+            var users =
+                    new Users(given, Objects.requireNonNullElse(passwordUser, User.UNRESTRICTED));
+            if (users.defaultUser().isOpen() && exposedAddress != null) {
                 throw new IllegalArgumentException(exposure());
             }
-            return new Users(
-                    List.of(), Objects.requireNonNullElse(passwordUser, User.UNRESTRICTED));
+            return users;
         }
         List<User> users = AclFile.read(file, names, this::check);
         if (users.isEmpty() && passwordUser == null) {
@@ -71,14 +82,51 @@ public final class UserSource {
                 users,
                 passwordUser != null
                         ? passwordUser
-                        : UserRules.parse(User.DEFAULT_NAME, List.of("off"), names));
+                        : User.of(User.DEFAULT_NAME, null, List.of(), names));
     }
 
-    private void check(User user) {
-        if (passwordUser != null && user.name().equals(User.DEFAULT_NAME)) {
-            throw new IllegalArgumentException(
-                    "the server's password already defines the user 'default'; remove this line, or start the server without a password");
+    /**
+     * Returns some users after {@code ACL SETUSER}.
+     *
+     * @throws IllegalArgumentException if a rule is invalid, or the user is not safe to serve
+     */
+    public Users change(Users users, byte[] name, List<byte[]> rules) {
+        if (name.length > AclFile.WORD_BYTES_MAX) {
+            throw new IllegalArgumentException("the name is longer than 16 KiB");
         }
+        User user =
+                User.of(new String(name, StandardCharsets.UTF_8), users.find(name), rules, names);
+        checkExposure(user);
+        return users.with(user);
+    }
+
+    /**
+     * Writes the file. It omits the default user that the password defines, so that the password
+     * can still be changed.
+     *
+     * @throws IllegalArgumentException if {@link #read} would refuse the file
+     * @throws UncheckedIOException if it cannot be written
+     */
+    public void write(Users users) {
+        List<User> saved = users.all().stream().filter(user -> !user.equals(passwordUser)).toList();
+        saved.forEach(this::check);
+        AclFile.write(Objects.requireNonNull(file), saved);
+    }
+
+    /**
+     * A definition of the default user replaces the password's, and must not ignore the password.
+     */
+    private void check(User user) {
+        if (passwordUser != null
+                && user.name().equals(User.DEFAULT_NAME)
+                && !user.hashes().containsAll(passwordUser.hashes())) {
+            throw new IllegalArgumentException(
+                    "the server's password already defines the user 'default', whose rules lack that password; add it to them, or start the server without a password");
+        }
+        checkExposure(user);
+    }
+
+    private void checkExposure(User user) {
         if (exposedAddress != null && user.isOpen()) {
             throw new IllegalArgumentException(
                     "the user '" + user.name() + "' is on with nopass, but " + exposure());

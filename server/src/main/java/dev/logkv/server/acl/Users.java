@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class Users {
     private final Map<String, User> byName = new TreeMap<>();
 
     /** Takes the fallback as the default user, unless the list has one. */
-    Users(List<User> users, User fallback) {
+    Users(Collection<User> users, User fallback) {
         byName.put(fallback.name(), fallback);
         users.forEach(user -> byName.put(user.name(), user));
     }
@@ -30,6 +31,19 @@ public final class Users {
     /** Returns the users in the order of their names. */
     public Collection<User> all() {
         return Collections.unmodifiableCollection(byName.values());
+    }
+
+    /** Returns the same users with a new or changed one. */
+    Users with(User user) {
+        var changed = new Users(all(), defaultUser());
+        changed.byName.put(user.name(), user);
+        return changed;
+    }
+
+    /** Returns the users other than some. The default user always remains. */
+    public Users without(Set<User> removed) {
+        return new Users(
+                all().stream().filter(user -> !removed.contains(user)).toList(), defaultUser());
     }
 
     public User defaultUser() {

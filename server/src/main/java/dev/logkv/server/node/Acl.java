@@ -16,6 +16,8 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Shortage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +41,8 @@ public final class Acl {
     private final DenialLog log = new DenialLog();
     private volatile Users users;
 
-    /** The latest reload. The next one follows it, so that an older file cannot win. */
-    private CompletableFuture<?> reloading = CompletableFuture.completedFuture(true);
+    /** The latest load or save. The next one follows it, so that an older file cannot win. */
+    private CompletableFuture<?> fileAccess = CompletableFuture.completedFuture(true);
 
     Acl(UserSource source, Clients clients, PubSub pubSub, WallClock clock, Executor loop) {
         this.clients = clients;
@@ -54,6 +56,15 @@ public final class Acl {
     /** Returns the current users. Any thread may call this. */
     public Users users() {
         return users;
+    }
+
+    /** Replaces the users. Connections keep theirs until {@link #updateClients}. */
+    public void setUsers(Users next) {
+        users = next;
+    }
+
+    public UserSource source() {
+        return source;
     }
 
     /** Returns whether the users come from a file. Any thread may call this. */
@@ -124,35 +135,63 @@ public final class Acl {
     }
 
     /**
-     * Reads the file on another thread, and then replaces all users, or none if that fails.
-     *
-     * @param requester is logged out instead of being disconnected, so that it gets its reply
+     * Reads the file on another thread, and then replaces all users, or none if that fails. Unlike
+     * a change of one user, it also disconnects the users that are off.
      */
     public CompletableFuture<Users> reload(Client requester) {
         CompletableFuture<Users> result =
-                reloading
-                        .handleAsync(
-                                (_, _) -> source.read(),
-                                task -> Thread.ofPlatform().daemon().name("logkv-acl").start(task))
+                afterFileAccess(source::read)
                         .thenApplyAsync(
                                 next -> {
-                                    // No client may keep its former permissions.
-                                    Shortage.outlast(each -> replace(each, requester), next);
+                                    users = next;
+                                    updateClients(next, requester, User::isEnabled);
+                                    LOG.log(System.Logger.Level.INFO, "reloaded the ACL file");
                                     return next;
                                 },
                                 loop);
-        reloading = result;
+        fileAccess = result;
         return result;
     }
 
-    private void replace(Users next, Client requester) {
-        users = next;
+    /** Writes the users to the file, on another thread. */
+    public CompletableFuture<Users> save() {
+        CompletableFuture<Users> result =
+                afterFileAccess(
+                        () -> {
+                            Users saved = users;
+                            source.write(saved);
+                            LOG.log(System.Logger.Level.INFO, "saved the ACL file");
+                            return saved;
+                        });
+        fileAccess = result;
+        return result;
+    }
+
+    /**
+     * Gives each connection its new permissions. It disconnects those whose user is gone, and
+     * subscribers that have lost a channel.
+     *
+     * @param requester is logged out instead of being disconnected, so that it gets its reply
+     * @param stays selects the users whose connections may stay
+     */
+    public void updateClients(Users next, Client requester, Predicate<User> stays) {
+        // No client may keep its former permissions.
+        Shortage.outlast(each -> updateEach(each, requester, stays), next);
+    }
+
+    private CompletableFuture<Users> afterFileAccess(Supplier<Users> access) {
+        return fileAccess.handleAsync(
+                (_, _) -> access.get(),
+                task -> Thread.ofPlatform().daemon().name("logkv-acl").start(task));
+    }
+
+    private void updateEach(Users next, Client requester, Predicate<User> stays) {
         for (Client client : clients.active()) {
             if (!client.session().isAuthenticated() || client.transport().isInProcess()) {
                 continue;
             }
             User user = next.find(client.session().userName());
-            if (user != null && user.isEnabled() && keepsSubscriptions(client, user)) {
+            if (user != null && stays.test(user) && keepsSubscriptions(client, user)) {
                 client.session().setUser(user);
             } else if (client.equals(requester)) {
                 client.session().setUser(null);
@@ -161,7 +200,6 @@ public final class Acl {
                 clients.kill(client);
             }
         }
-        LOG.log(System.Logger.Level.INFO, "reloaded the ACL file");
     }
 
     private boolean keepsSubscriptions(Client client, User user) {

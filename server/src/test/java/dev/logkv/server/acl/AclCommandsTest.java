@@ -118,8 +118,15 @@ class AclCommandsTest extends AclServer {
 
         server.expect("AUTH hunter2 u", WRONG);
         server.run("ACL DRYRUN default AUTH hunter2");
-        for (String change : List.of("SETUSER u >hunter2", "DELUSER u", "SAVE")) {
-            assertThat(server.run("ACL " + change)).contains("the ACL file is the only source");
+        for (String rules :
+                List.of(
+                        "u >hunter2",
+                        "u <hunter2!",
+                        "u hunter2",
+                        "u #hunter2",
+                        "u (>hunter2)",
+                        ">hunter2")) {
+            assertThat(server.run("ACL SETUSER " + rules)).doesNotContain("hunter2");
         }
 
         assertThat(server.run("SLOWLOG GET")).contains("SETUSER").doesNotContain("hunter2");

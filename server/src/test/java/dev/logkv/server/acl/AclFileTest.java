@@ -108,6 +108,7 @@ class AclFileTest {
                 user a db=-1 => not a known rule
                 user a -config.set => '-config.set' names no command
                 user a (+get ~k => lacks its closing parenthesis
+                user a (+get ~k)) => is in a selector
                 user a (+get (+set)) => is in a selector
                 user a ~k\u00a0-flushall => the invisible character U+00A0
                 user first => the user 'first' is defined twice
@@ -133,6 +134,7 @@ class AclFileTest {
         assertThatThrownBy(
                         new UserSource(
                                         AclFiles.write(directory, "# none"),
+                                        List.of(),
                                         DeclaredNames.ALL,
                                         null,
                                         null)
@@ -145,19 +147,19 @@ class AclFileTest {
         Path file = AclFiles.write(directory, "user a");
 
         assertThat(
-                        new UserSource(file, DeclaredNames.ALL, null, null)
+                        new UserSource(file, List.of(), DeclaredNames.ALL, null, null)
                                 .read()
                                 .defaultUser()
                                 .describe())
                 .isEqualTo("user default off resetchannels -@all");
         assertThat(
-                        new UserSource(file, DeclaredNames.ALL, "secret", null)
+                        new UserSource(file, List.of(), DeclaredNames.ALL, "secret", null)
                                 .read()
                                 .defaultUser()
                                 .describe())
                 .isEqualTo("user default on #" + HASH + " ~* bucket~* &* +@all");
         AclFiles.write(directory, "user default off");
-        assertThatThrownBy(new UserSource(file, DeclaredNames.ALL, "secret", null)::read)
+        assertThatThrownBy(new UserSource(file, List.of(), DeclaredNames.ALL, "secret", null)::read)
                 .hasMessageContaining("line 1: the server's password already defines the user");
     }
 

@@ -150,6 +150,19 @@ class HttpPortTest {
     }
 
     @Test
+    void users_thatACommandHasCreated_logInByTheirNames() throws IOException {
+        server.restart(options -> options.httpPort(0).password("main"));
+        server.server().execute("ACL", "SETUSER", "probe", "on", ">pw");
+
+        assertThat(get("/health", "Authorization: " + basic("probe:pw")))
+                .startsWith("HTTP/1.1 200");
+        assertThat(get("/metrics", "Authorization: " + basic("probe:pw")))
+                .startsWith("HTTP/1.1 403");
+        assertThat(get("/metrics", "Authorization: " + basic("any:main")))
+                .startsWith("HTTP/1.1 200");
+    }
+
+    @Test
     void mutualTls_appliesToHttpToo(@TempDir Path temp) throws Exception {
         Path own = TestIdentity.server().write(temp);
         Path authority = TestIdentity.client().write(temp);

@@ -5,6 +5,7 @@ import static dev.logkv.server.command.Flag.SECRET;
 import dev.logkv.server.acl.Denial;
 import dev.logkv.server.acl.Selector;
 import dev.logkv.server.acl.User;
+import dev.logkv.server.acl.Users;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Category;
 import dev.logkv.server.command.Command;
@@ -20,12 +21,16 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code ACL} and its subcommands. None changes a user, because the file is their only source. */
+/** {@code ACL} and its subcommands. A change applies only to this node. */
 public final class AclCommands {
     private static final int LOG_ENTRIES_DEFAULT = 10;
     private static final int PASSWORD_BITS_DEFAULT = 256;
@@ -71,12 +76,12 @@ public final class AclCommands {
         group.node("acl|setuser", -3, "username [rule ...]")
                 .noKeys()
                 .admin(SECRET)
-                .runs(AclCommands::refuse);
+                .runs(self, AclCommands::setUser);
         group.node("acl|deluser", -3, "username [username ...]")
                 .noKeys()
                 .admin()
-                .runs(AclCommands::refuse);
-        group.node("acl|save", 2, "").noKeys().admin().runs(AclCommands::refuse);
+                .runs(self, AclCommands::deleteUsers);
+        group.node("acl|save", 2, "").noKeys().admin().runs(self, AclCommands::save);
     }
 
     private void list(Call call, Function<User, String> text) {
@@ -199,19 +204,53 @@ public final class AclCommands {
         }
     }
 
+    private void setUser(Call call) {
+        Users next;
+        try {
+            next = acl.source().change(acl.users(), call.argument(2), call.arguments(3));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(
+                    Text.utf8("ERR Error in ACL SETUSER modifier: " + e.getMessage()));
+        }
+        replaceUsers(call, next);
+        call.reply().ok();
+    }
+
+    private void deleteUsers(Call call) {
+        Users users = acl.users();
+        var removed = new HashSet<User>();
+        call.arguments(2)
+                .forEach(name -> Optional.ofNullable(users.find(name)).ifPresent(removed::add));
+        if (removed.contains(users.defaultUser())) {
+            throw new CommandException("ERR The 'default' user cannot be removed");
+        }
+        replaceUsers(call, users.without(removed));
+        call.reply().integer(removed.size());
+    }
+
+    /** As in Redis, a user that is turned off keeps its connections. */
+    private void replaceUsers(Call call, Users next) {
+        Users previous = acl.users();
+        Client requester = Client.of(call);
+        Execution.of(call).onUndo(() -> acl.setUsers(previous));
+        acl.setUsers(next);
+        call.defer(() -> acl.updateClients(next, requester, _ -> true));
+    }
+
     private void load(Call call) {
+        accessFile(call, () -> acl.reload(Client.of(call)));
+    }
+
+    private void save(Call call) {
+        accessFile(call, acl::save);
+    }
+
+    private void accessFile(Call call, Supplier<CompletableFuture<Users>> access) {
         if (!acl.hasFile()) {
             throw new CommandException(
                     "ERR This Redis instance is not configured to use an ACL file. Start the server with --acl-file FILE, or embed it with ServerOptions.Builder.aclFile");
         }
-        Execution.of(call).replyLater(() -> acl.reload(Client.of(call)), (reply, _) -> reply.ok());
-    }
-
-    private static void refuse(Call call) {
-        throw new CommandException(
-                "ERR ACL "
-                        + call.keyword(1)
-                        + " is not supported: the ACL file is the only source of users. Edit the file given with --acl-file, and run ACL LOAD");
+        Execution.of(call).replyLater(access, (reply, _) -> reply.ok());
     }
 
     /** Returns whether a subcommand has its one optional argument, or fails if it has more. */
