@@ -298,6 +298,45 @@ class FairnessTest {
         assertThat(observer.output).contains("cmdstat_incr:calls=300,");
     }
 
+    @Test
+    void pipeline_whoseReplyWaitsForRoom_isNotInterrupted() {
+        List<Peer> readers = readersOfLargestValue(4);
+        List<Peer> worker = connect(1, "INCR n\r\n" + GET_LARGEST + "INCR n\r\n");
+        run();
+        List<Peer> other = connect(1, "INCR n\r\n");
+        run();
+        assertOutput(other, "");
+
+        assertAllGetLargestValue(readers);
+        assertThat(worker.getFirst().output).startsWith(":1\r\n").endsWith("v\r\n:2\r\n");
+        assertOutput(other, ":3\r\n");
+    }
+
+    @Test
+    void pipelines_thatQueueUpOnOneConnection_areNotDividedBetweenTurns() {
+        String pipeline = "INCR n\r\n".repeat(1500);
+        List<Peer> both = connect(2, "");
+        for (Peer peer : both) {
+            peer.client.received(Text.bytes(pipeline));
+            peer.client.received(Text.bytes(pipeline));
+        }
+        run();
+
+        assertThat(both.getFirst().output).contains(":1500\r\n:3001\r\n").endsWith(":4500\r\n");
+        assertThat(both.getLast().output).contains(":3000\r\n:4501\r\n").endsWith(":6000\r\n");
+    }
+
+    @Test
+    void longPipeline_takesTurnsOf16KiB_whichASingleRequestPasses() {
+        List<Peer> deep = connect(3, "");
+        deep.forEach(peer -> peer.client.received(Text.bytes("INCR n\r\n".repeat(5000))));
+        List<Peer> single = connect(1, "GET n\r\n");
+        run();
+
+        assertOutput(single, "$4\r\n2048\r\n");
+        assertThat(deep.getFirst().output).contains(":2048\r\n:6145\r\n");
+    }
+
     private static void assertOutput(List<Peer> some, String expected) {
         for (Peer peer : some) {
             assertThat(peer.output.toString().replace(VALUE, "VALUE"))

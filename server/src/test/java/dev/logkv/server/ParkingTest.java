@@ -206,8 +206,7 @@ class ParkingTest {
     @Test
     void parkedWrite_afterFlushAll_seesTheEmptyDatabase() throws Exception {
         fillAndHold("SET k# v#");
-        RespClient client = send("PING", "APPEND k1 x", "GET k1");
-        assertThat(client.read()).as("an earlier reply does not wait").isEqualTo("+PONG");
+        RespClient client = send("APPEND k1 x", "GET k1");
         disk.awaitOutstanding(1);
 
         assertThat(control.run("FLUSHDB")).isEqualTo("+OK");
@@ -301,6 +300,18 @@ class ParkingTest {
     }
 
     /** Runs a command for each key, makes their data cold, and holds all further disk reads. */
+    @Test
+    void pipeline_withAColdKeyAtItsEnd_waitsBeforeItsFirstCommand() throws Exception {
+        fillAndHold("SET k# v#");
+        RespClient client = send("INCR hot", "GET k1", "INCR hot");
+
+        disk.awaitOutstanding(1);
+
+        assertThat(control.run("INCR hot")).isEqualTo(":2");
+        disk.release();
+        assertThat(client.read(3)).startsWith(":3").endsWith(":4");
+    }
+
     private void fillAndHold(String command) {
         each(command).forEach(one -> control.send((Object[]) one.split(" ")));
         each(command).forEach(_ -> assertThat(control.read()).doesNotStartWith("-"));

@@ -6,7 +6,6 @@ import dev.logkv.LogKV;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.testkit.RespClient;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,16 +26,16 @@ class WriteStallTest {
             writer.run("SET k 1");
             isStalled = true;
 
-            writer.send("GET", "k").send("INCR", "k").send("GET", "k");
+            writer.send("GET", "k").send("INCR", "k").send("GET", "k").flush();
 
-            assertThat(writer.read()).isEqualTo("1");
+            reader.runUntil("INFO clients", info -> info.contains("parked_clients:1\r"));
             assertThat(reader.run("CLIENT UNPAUSE")).isEqualTo("+OK");
             assertThat(reader.run("GET k")).isEqualTo("1");
             assertThat(reader.run("PUBLISH c m")).isEqualTo(":0");
             assertThat(reader.run("INFO clients"))
                     .contains("parked_clients:1\r", "blocked_clients:0\r");
             isStalled = false;
-            assertThat(List.of(writer.read(), writer.read())).containsExactly(":2", "2");
+            assertThat(writer.read(3)).containsExactly("1", ":2", "2");
         }
     }
 

@@ -169,6 +169,11 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
+    public void advanceRound(long later) {
+        millis = Math.max(millis, later);
+    }
+
+    @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
         Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
         view.activity().record();

@@ -21,6 +21,9 @@ public final class Client implements Transport.Receiver {
     /** A client may be held up once it has left this much output unread. */
     private static final long BACKLOG_BYTES = 256 << 10;
 
+    /** The most unread output before the reads of a turn are deferred. */
+    private static final long BUFFERED_BYTES_MAX = 2 << 20;
+
     private final long id;
     private final long connectedMillis;
     private final Transport transport;
@@ -42,6 +45,7 @@ public final class Client implements Transport.Receiver {
     /** The number of reasons for which the owner keeps it; see {@link #pin}. */
     private int pins;
 
+    private boolean isMidTurn;
     private long activeMillis;
 
     /** The shards that it has changed; null while there are none. */
@@ -126,6 +130,25 @@ public final class Client implements Transport.Receiver {
 
     public boolean isRunning() {
         return state == Plain.RUNNING;
+    }
+
+    /** Returns whether its turn has begun, so that no other client of its lane may run. */
+    public boolean isMidTurn() {
+        return isMidTurn;
+    }
+
+    public void setMidTurn(boolean midTurn) {
+        isMidTurn = midTurn;
+    }
+
+    /** Returns whether its next request needs some output to be read first, its own or others'. */
+    public boolean awaitsReaders() {
+        return waitsFor(Reason.OUTPUT) || (state == Plain.IDLE && hasBacklog());
+    }
+
+    /** Returns whether it waits only for its lane's store: for a disk read or a write stall. */
+    public boolean awaitsStore() {
+        return isParked() || waitsFor(Reason.STALL);
     }
 
     public boolean hasEnded() {
@@ -448,8 +471,20 @@ public final class Client implements Transport.Receiver {
     /**
      * Returns whether it must read its replies before it runs more requests. Some send a whole
      * pipeline before they read, so it continues while its queued input is larger than its output.
+     * In the middle of a turn it may leave more unread, because other clients would wait too.
      */
     boolean hasBacklog() {
-        return output.unreadBytes() > BACKLOG_BYTES && output.unreadBytes() > input.queuedBytes();
+        return hasUnread(isMidTurn ? clients.limits().commandBytesMax() / 4 : 0);
+    }
+
+    /** Returns whether the rest of its turn should take no memory for the replies to reads. */
+    public boolean defersReads() {
+        return isMidTurn
+                && hasUnread(Math.min(BUFFERED_BYTES_MAX, clients.limits().commandBytesMax() / 16));
+    }
+
+    private boolean hasUnread(long bytes) {
+        return output.unreadBytes() > Math.max(bytes, BACKLOG_BYTES)
+                && output.unreadBytes() > input.queuedBytes();
     }
 }

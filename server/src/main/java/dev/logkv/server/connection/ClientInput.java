@@ -34,7 +34,11 @@ public final class ClientInput {
 
     private long chunksSinceStamp;
 
-    private long receivedBytes;
+    private final TurnBounds turn = new TurnBounds();
+
+    /** The size of the input up to the end of the last parsed request. */
+    private long parsedBytes;
+
     private long countedBytes;
     private boolean isReading = true;
     private boolean hasEnded;
@@ -53,10 +57,21 @@ public final class ClientInput {
             throw aheadError;
         }
         Parsed request = parseNext(isAuthenticated);
-        if (request != null) {
-            stampedRequests = Math.max(0, stampedRequests - 1);
+        if (request == null) {
+            turn.endEarly();
+        } else {
+            countTaken(request);
         }
         return request;
+    }
+
+    /** Decides which requests the client's next turn has, unless it is in the middle of one. */
+    public void planTurn() {
+        turn.plan(pending != null);
+    }
+
+    public TurnBounds turn() {
+        return turn;
     }
 
     /**
@@ -81,10 +96,34 @@ public final class ClientInput {
 
     private @Nullable Parsed parseNext(boolean isAuthenticated) throws ProtocolException {
         byte[][] request = parser.next(isAuthenticated);
-        if (request != null && parser.queuedChunks() >= chunksSinceStamp) {
+        if (request == null) {
+            return null;
+        }
+        if (parser.queuedChunks() >= chunksSinceStamp) {
             stampedRequests++;
         }
-        return request == null ? null : new Parsed(request);
+        long from = parsedBytes;
+        parsedBytes = turn.received() - parser.unparsedBytes();
+        return new Parsed(request, parsedBytes - from);
+    }
+
+    private void countTaken(Parsed request) {
+        stampedRequests = Math.max(0, stampedRequests - 1);
+        turn.take(request.sentBytes());
+    }
+
+    /**
+     * {@linkplain #peek Shows} the requests that the planned turn has left, and returns whether the
+     * visitor has accepted them all.
+     */
+    public boolean peekTurn(Predicate<Parsed> visitor) {
+        long[] bytesLeft = {turn.bytesLeft()};
+        if (bytesLeft[0] > 0) {
+            peek(
+                    Integer.MAX_VALUE,
+                    request -> visitor.test(request) && (bytesLeft[0] -= request.sentBytes()) > 0);
+        }
+        return bytesLeft[0] <= 0;
     }
 
     /**
@@ -105,7 +144,7 @@ public final class ClientInput {
                 if (request == null) {
                     return;
                 }
-                append(request);
+                keepAhead(request);
                 if (!visitor.test(request)) {
                     return;
                 }
@@ -119,7 +158,7 @@ public final class ClientInput {
     public Parsed takePeeked() {
         Parsed request = ahead.remove();
         aheadBytes -= request.heapBytes();
-        stampedRequests = Math.max(0, stampedRequests - 1);
+        countTaken(request);
         return request;
     }
 
@@ -131,6 +170,11 @@ public final class ClientInput {
 
     public boolean hasPending() {
         return pending != null;
+    }
+
+    /** Returns whether it holds a request that has been routed to a lane. */
+    public boolean hasPendingFor(Owner lane) {
+        return pending != null && lane.equals(pending.lane());
     }
 
     /** Returns the held request if it is a command, and otherwise null. */
@@ -175,11 +219,17 @@ public final class ClientInput {
 
     void append(byte[] bytes) {
         parser.append(bytes);
-        receivedBytes += bytes.length;
+        turn.receive(bytes.length);
         chunksSinceStamp++;
     }
 
+    /** Adds a request that another client's input has parsed. */
     void append(Parsed request) {
+        turn.receive(request.sentBytes());
+        keepAhead(request);
+    }
+
+    private void keepAhead(Parsed request) {
         ahead.add(request);
         aheadBytes += request.heapBytes();
     }
@@ -205,7 +255,7 @@ public final class ClientInput {
 
     /** Returns the size of all input so far. */
     long receivedBytes() {
-        return receivedBytes;
+        return turn.received();
     }
 
     /** See {@link RequestParser#announcedBytes}. */

@@ -351,7 +351,8 @@ public final class Clients {
     /** Queues a large reply like any other output. */
     void write(Client client, LargeReply reply) {
         Branch branch = client.branch();
-        long bytes = reply.bytes();
+        // A client's large replies are sent one after the other, so only one needs buffers.
+        long bytes = reply.bytes() - (receiving.contains(client) ? LargeReply.BUFFER_BYTES : 0);
         if (branch != null) {
             branch.fanout().receive(branch, reply);
         } else if (!client.output().isClosing() && makeRoom(client, bytes)) {
@@ -377,8 +378,10 @@ public final class Clients {
 
     void endLargeReply(Client client, long heldBytes) {
         receiving.remove(client);
-        outputBytes -= heldBytes;
-        client.output().endLargeReply(heldBytes);
+        boolean isLast = client.output().largeReplies().size() == 1;
+        long releasedBytes = heldBytes - (isLast ? 0 : LargeReply.BUFFER_BYTES);
+        outputBytes -= releasedBytes;
+        client.output().endLargeReply(releasedBytes);
         startLargeReply(client);
         client.wake();
     }

@@ -38,7 +38,7 @@ public final class LargeReply {
     private static final int PIECES_AHEAD = 2;
 
     /** The thread's buffers and those pieces. It exceeds a backlog, so the next request waits. */
-    private static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
+    static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
 
     private final byte[] bytes;
     private final List<Part> parts;

@@ -67,9 +67,17 @@ public final class OutputQueue {
         return Long.MAX_VALUE;
     }
 
-    /** Makes an undone request wait for room. */
+    /**
+     * Makes an undone request wait for room. A client in the middle of its turn comes first,
+     * because the others cannot run before it.
+     */
     public void postpone(Client client, Run request) {
-        waiting.add(client);
+        if (client.isMidTurn()) {
+            waiting.addFirst(client);
+            woken = null;
+        } else {
+            waiting.add(client);
+        }
         client.input().hold(new Pending(request, null));
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Parsed {
     private final byte[][] arguments;
     private final long heapBytes;
+    private final long sentBytes;
     private @Nullable Command command;
 
     // The first key whose slot was needed.
@@ -26,7 +27,14 @@ public final class Parsed {
     /** Identifies the prefetch that has rehearsed it, if one has. */
     private long prefetch;
 
+    /** Creates a request that is not part of a client's input. */
     public Parsed(byte[][] arguments) {
+        this(arguments, 0);
+    }
+
+    /** Takes the arguments, and the size of the request as the client has sent it. */
+    Parsed(byte[][] arguments, long sentBytes) {
+        this.sentBytes = sentBytes;
         this.arguments = arguments;
         heapBytes = RequestParser.heapBytes(arguments);
     }
@@ -37,6 +45,10 @@ public final class Parsed {
 
     long heapBytes() {
         return heapBytes;
+    }
+
+    long sentBytes() {
+        return sentBytes;
     }
 
     /** Returns its command, or fails if there is none. */

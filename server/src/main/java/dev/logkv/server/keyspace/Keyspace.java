@@ -87,7 +87,7 @@ public final class Keyspace {
         }
     }
 
-    /** Starts a round, all of whose commands see the same time, in epoch milliseconds. */
+    /** Starts a round at a time, in epoch milliseconds. */
     public void beginRound(long time) {
         now = time;
         partitions = swapPending ? null : partitions;
@@ -97,6 +97,11 @@ public final class Keyspace {
     /** Discards what it keeps between rounds, because the store may have another writer. */
     public void forgetStored() {
         partitions = null;
+    }
+
+    /** Advances the time between two requests. A transaction or a script sees only one time. */
+    public void setNow(long time) {
+        now = time;
     }
 
     public long now() {

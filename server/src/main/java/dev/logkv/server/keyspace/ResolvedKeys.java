@@ -52,6 +52,9 @@ public final class ResolvedKeys {
     /** The tasks that bring its data from the disk. */
     private List<Runnable> loads = List.of();
 
+    /** Whether a later request of the same turn has such tasks. */
+    private boolean precedesLoads;
+
     public ResolvedKeys(Keyspace keyspace) {
         this.keyspace = keyspace;
     }
@@ -77,21 +80,28 @@ public final class ResolvedKeys {
         loads.add(load);
     }
 
+    /** Makes its request wait for the data of later ones. */
+    public void markPrecedesLoads() {
+        precedesLoads = true;
+    }
+
     public List<Runnable> takeLoads() {
+        precedesLoads = false;
         List<Runnable> taken = loads;
         loads = List.of();
         return taken;
     }
 
-    /** Returns whether some of its data in a keyspace is known to be on disk. */
+    /** Returns whether some data that it waits for in a keyspace is known to be on disk. */
     public boolean isOnDisk(Keyspace used) {
-        return belongsTo(used) && !loads.isEmpty();
+        return belongsTo(used) && (precedesLoads || !loads.isEmpty());
     }
 
     /** Releases the cells, which refer to all of their round's data. */
     public void clear() {
         current = null;
         last = null;
+        precedesLoads = false;
         loads = List.of();
     }
 

@@ -51,6 +51,11 @@ public interface Backend {
         return clockMillis;
     }
 
+    /** Proposes a later time for the rest of the round, and returns the time that applies. */
+    default long advanceRound(long millis) {
+        return millis;
+    }
+
     /** Returns whether the current round must not write, and others change the store meanwhile. */
     default boolean isFollower() {
         return false;

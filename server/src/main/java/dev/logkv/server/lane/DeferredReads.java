@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes a read with a large reply out of its round. The read keeps the round's view of the data: a
  * snapshot, a copy of the pending writes, the time and its random choices. Its {@link LargeReply}
- * runs it again after the commit.
+ * runs it again after the commit. The same lets a turn end before its client has read the replies.
  */
 final class DeferredReads {
     /** A larger reply is deferred. So much of its work is done twice, and delays other clients. */
@@ -71,12 +71,13 @@ final class DeferredReads {
         boolean isCrowded =
                 reply.replyBytes() > bufferedBytesMax
                         && (view == null || view.writes() == keyspace.overlay().writes());
-        reply.deferAbove(
-                isCrowded
-                        ? SMALL_BYTES_MAX
-                        : gather == null
-                                ? bufferedBytesMax
-                                : bufferedBytesMax / gather.clusterShards());
+        long bytesMax = bufferedBytesMax / (gather == null ? 1 : gather.clusterShards());
+        if (isCrowded) {
+            bytesMax = SMALL_BYTES_MAX;
+        } else if (!execution.isOffloaded() && execution.client().defersReads()) {
+            bytesMax = Math.min(bytesMax, VIEW_BYTES + keyspace.overlay().bytes());
+        }
+        reply.deferAbove(bytesMax);
         try {
             command.run(call);
         } catch (ReplyBuffer.Deferral _) {

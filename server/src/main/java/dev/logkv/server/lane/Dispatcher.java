@@ -169,6 +169,11 @@ final class Dispatcher {
             Run request,
             @Nullable Key readyKey,
             long replyBytesMax) {
+        // A command that resumes keeps the time at which its key was found ready.
+        long millis = work.roundClock().millis(timer.nanos());
+        if (millis > keyspace.now() && readyKey == null) {
+            keyspace.setNow(work.backend().advanceRound(millis));
+        }
         ReplyBuffer reply = outbox.replies();
         long accesses = keyspace.overlay().accesses();
         long hits = keyspace.hits();

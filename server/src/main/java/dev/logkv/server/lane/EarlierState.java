@@ -30,6 +30,11 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     }
 
     @Override
+    public long advanceRound(long millis) {
+        return writer.workspace().keyspace().now();
+    }
+
+    @Override
     public boolean isFollower() {
         return true;
     }

@@ -160,6 +160,14 @@ public final class Execution implements ClientCaller {
         }
     }
 
+    /**
+     * Returns the current time in epoch microseconds, by the clock that expires this lane's keys.
+     * Each call on a server returns more than the one before, also within a script.
+     */
+    public long uniqueMicros() {
+        return work.roundClock().uniqueMicros();
+    }
+
     /** Returns the slot by which the request was routed, or {@link Slots#NONE}. */
     public int slot() {
         return request.slot();

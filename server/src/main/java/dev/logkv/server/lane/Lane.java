@@ -166,6 +166,7 @@ public final class Lane implements Scheduler {
         if (busy) {
             work.ticker().keepBusy();
         }
+        turns.tick();
         chores.setDue(true);
         startRounds();
     }

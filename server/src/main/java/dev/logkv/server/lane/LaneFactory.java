@@ -124,6 +124,7 @@ public final class LaneFactory {
                 rehearsals,
                 new Lookups(keyspace, backend, commands, rehearsals, parking.readsMax()),
                 new CommandTimer(),
+                new RoundClock(node.clock()),
                 isSentinel && !isHome
                         ? new Deliveries(keyspace, outbox, parking, node.clock(), roundBytesMax)
                         : null,

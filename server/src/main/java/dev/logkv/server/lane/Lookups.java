@@ -17,13 +17,15 @@ import java.io.Serial;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the keys of a round's next requests together, before they run: first the keys' entries,
  * and then the {@link Members} that the requests name. The waits for memory thus overlap, and each
  * request takes its results to its handler, as {@link ResolvedKeys}. A request whose data is on
- * disk parks without running.
+ * disk parks without running. So does the first request of its turn, because a client that parks in
+ * the middle of a turn makes all others wait.
  *
  * <p>A handler uses a result only in the database or collection for which it was planned, and below
  * the pending writes. A wrong guess thus costs time but changes no reply.
@@ -40,10 +42,15 @@ final class Lookups {
     /** A batch takes no further client after this many reads, so it stays in the CPU cache. */
     private static final int BATCH_READS = 128;
 
-    /** A read, and the command that needs it. */
+    /**
+     * A read, and the command that needs it.
+     *
+     * @param first the keys of the first request of its turn
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Need(
             Client client,
+            ResolvedKeys first,
             ResolvedKeys keys,
             Command command,
             byte[][] arguments,
@@ -64,6 +71,9 @@ final class Lookups {
 
     /** The request of the last of them, during a batch. */
     private @Nullable Parsed planned;
+
+    /** The index among them of the first request of the turn that is being planned. */
+    private int turnStart;
 
     /** How many of the next turns the last batch covers. */
     private int turnsCovered;
@@ -88,11 +98,16 @@ final class Lookups {
         resolved.clear();
     }
 
-    /** Looks up the keys of the first clients in a queue, unless those of the first are known. */
-    void beforeTurn(Collection<Client> queue) {
+    /**
+     * Looks up the keys of the first clients in a queue, unless those of the first are known. For a
+     * turn that resumes, it looks up only the next part.
+     */
+    void beforeTurn(Queue<Client> queue) {
+        boolean resumes = queue.element().isMidTurn();
+        turnsCovered = resumes ? 0 : turnsCovered;
         if (turnsCovered == 0 && backend.store() != null) {
             try {
-                lookUp(queue);
+                lookUp(resumes ? List.of(queue.element()) : queue);
             } catch (RuntimeException e) {
                 Shortage.rethrow(e); // after any other, a command meets it again and reports it
             } finally {
@@ -103,6 +118,14 @@ final class Lookups {
         turnsCovered = Math.max(0, turnsCovered - 1);
     }
 
+    /** Returns whether a client's planned turn has a command that may write. */
+    boolean turnMayWrite(Client client) {
+        boolean[] mayWrite = {false};
+        Pipeline.walk(
+                client, commands, (_, _, command, _, _) -> !(mayWrite[0] = command.mayWrite()));
+        return mayWrite[0];
+    }
+
     private void lookUp(Collection<Client> queue) {
         keyspace.overlay().trimReads();
         for (Client client : queue) {
@@ -111,6 +134,8 @@ final class Lookups {
             }
             turnsCovered++;
             if (client.state() instanceof Queued) {
+                turnStart = resolved.size();
+                client.input().planTurn();
                 Pipeline.walk(client, commands, planner);
             }
         }
@@ -136,7 +161,15 @@ final class Lookups {
             Link link =
                     needs.size() < readsMax ? keys.add(database, name, request.slotOf(name)) : null;
             if (link != null) {
-                needs.add(new Need(client, keys, command, arguments, database, link));
+                needs.add(
+                        new Need(
+                                client,
+                                resolved.get(turnStart),
+                                keys,
+                                command,
+                                arguments,
+                                database,
+                                link));
             }
         }
         return needs.size() < readsMax;
@@ -167,6 +200,7 @@ final class Lookups {
                 needs.add(
                         new Need(
                                 need.client(),
+                                need.first(),
                                 need.keys(),
                                 need.command(),
                                 need.arguments(),
@@ -183,6 +217,9 @@ final class Lookups {
             boolean rehearses =
                     !need.link().isMember() && step.readsFurther() && step.keys().size() == 1;
             need.keys().addLoad(rehearses ? rehearsals.ahead(step) : need.link().cell().loader());
+            if (Parking.mayParkForOthers(need.client().input().pendingRun())) {
+                need.first().markPrecedesLoads();
+            }
         }
     }
 }

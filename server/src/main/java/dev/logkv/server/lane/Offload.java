@@ -38,8 +38,11 @@ final class Offload {
         private @Nullable ClientSession session;
         private long replyBytesLeft;
 
-        /** Whether a request that needs the event loop follows. */
+        /** Whether the client's turn has further requests, which need the event loop. */
         private boolean isCut;
+
+        /** Whether a request of the client's turn has run, here or before the offload. */
+        private boolean hasBegun;
 
         /** What has failed outside a handler. */
         private @Nullable Throwable failure;
@@ -47,6 +50,7 @@ final class Offload {
         private Turn(Client client, long queuedNanos) {
             this.client = client;
             this.queuedNanos = queuedNanos;
+            hasBegun = client.isMidTurn();
         }
 
         /** Returns whether it has left requests that the rest of the round should run. */
@@ -94,8 +98,8 @@ final class Offload {
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
 
-    /** Adds an admitted request and some that follow it, and returns how many the thread gets. */
-    int add(Client client, long queuedNanos, Run first, int countMax) {
+    /** Adds an admitted request and the rest of its turn, and returns how many the thread gets. */
+    int add(Client client, long queuedNanos, Run first) {
         var turn = new Turn(client, queuedNanos);
         client.input().hold(new Pending(first, work.lane()));
         if (first.place() != Retry.Place.LOOP
@@ -108,14 +112,13 @@ final class Offload {
                             work.clients().outputQueue().replyBytesMax(client, first));
             turn.session = client.session().copy();
             turn.requests.add(first);
-            client.input()
-                    .peek(
-                            countMax - 1,
-                            request -> {
-                                Run next = client.admitEarly(work.lane(), first, request);
-                                turn.isCut = next == null;
-                                return next != null && turn.requests.add(next);
-                            });
+            turn.isCut =
+                    !client.input()
+                            .peekTurn(
+                                    request -> {
+                                        Run next = client.admitEarly(work.lane(), first, request);
+                                        return next != null && turn.requests.add(next);
+                                    });
         }
         turns.add(turn);
         return turn.requests.size();
@@ -134,7 +137,9 @@ final class Offload {
         tally.beginOffload();
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
-            earlierState = work.backend().freeze(keyspace.overlay());
+            // No read may see the state in the middle of a turn.
+            earlierState =
+                    turns.getFirst().hasBegun ? null : work.backend().freeze(keyspace.overlay());
         } catch (RuntimeException | Error e) {
             work.failures().ofCommand(e); // the reads then wait
         }
@@ -162,6 +167,7 @@ final class Offload {
         int count = 0;
         for (Turn turn : turns) {
             try {
+                boolean hasMissed = false;
                 for (Run request : turn.requests) {
                     Result result = attempt(turn, request);
                     if (result.attempt().isPostponed()
@@ -169,9 +175,14 @@ final class Offload {
                             || !hasRoom(++count, startNanos)) {
                         return;
                     }
-                    if (result.attempt().miss() != null) {
+                    hasMissed = result.attempt().miss() != null;
+                    if (hasMissed) {
                         break;
                     }
+                    turn.hasBegun = true;
+                }
+                if (turn.hasBegun && (turn.isCut || hasMissed)) {
+                    return; // the rest of this turn comes before the next client
                 }
             } catch (RuntimeException | Error e) {
                 turn.failure = e;

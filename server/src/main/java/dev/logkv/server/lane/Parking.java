@@ -92,6 +92,16 @@ final class Parking {
     }
 
     /**
+     * Returns whether a request may park for the later ones of its turn, and still for itself.
+     *
+     * @param request null if it has not been admitted yet
+     */
+    static boolean mayParkForOthers(@Nullable Run request) {
+        Retry retry = request == null ? null : request.retry();
+        return retry == null || retry.parks() < PARKS_MAX - 1;
+    }
+
+    /**
      * Makes a client wait until the data of its request is loaded. The request is then admitted
      * again.
      *

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over the commands that a client will probably run in its next turn. It follows {@code
+ * A walk over the commands that a client will probably run in its planned turn. It follows {@code
  * SELECT}, and shows the commands of a transaction with its {@code EXEC}.
  */
 final class Pipeline {
@@ -26,6 +26,12 @@ final class Pipeline {
                 Client client, Parsed request, Command command, byte[][] arguments, int database);
     }
 
+    /**
+     * The rest of an interrupted turn is walked, and run, in parts of this many requests. Otherwise
+     * each further interruption would waste the lookups for all of it.
+     */
+    static final int PART_REQUESTS_MAX = 64;
+
     /** A transaction may have many more. */
     private static final int COMMANDS_MAX = 4096;
 
@@ -33,6 +39,7 @@ final class Pipeline {
     private final Visitor visitor;
     private int database;
     private int shown;
+    private int requests;
 
     /** What the client has queued already, until the walk has passed its {@code EXEC}. */
     private @Nullable Transaction transaction;
@@ -56,16 +63,14 @@ final class Pipeline {
         boolean mayParse =
                 pipeline.transaction == null || !pipeline.transaction.has(Pipeline::changesLimits);
         Run first = client.input().pendingRun();
-        if ((first == null || pipeline.add(first.parsed(), first.command()))
-                && mayParse
-                && client.input().queuedBytes() > 0) {
-            client.input()
-                    .peek(
-                            Turns.TURN_COMMANDS_MAX - (client.input().hasPending() ? 1 : 0),
-                            request -> {
-                                Command command = request.validCommand(commands);
-                                return command == null || pipeline.add(request, command);
-                            });
+        if ((first == null || pipeline.add(first.parsed(), first.command())) && mayParse) {
+            var _ =
+                    client.input()
+                            .peekTurn(
+                                    request -> {
+                                        Command command = request.validCommand(commands);
+                                        return command == null || pipeline.add(request, command);
+                                    });
         }
     }
 
@@ -86,7 +91,7 @@ final class Pipeline {
         } else if (!show(request, command, request.arguments())) {
             return false;
         }
-        return !changesLimits(command);
+        return !changesLimits(command) && (!client.isMidTurn() || ++requests < PART_REQUESTS_MAX);
     }
 
     private boolean showAll(Parsed request, Iterable<Transaction.Queued> commands) {

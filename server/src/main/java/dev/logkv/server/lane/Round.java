@@ -66,10 +66,12 @@ final class Round {
         }
     }
 
-    /** Fixes the round's time, its role and the data that it sees. */
+    /** Fixes the round's start time, its role and the data that it sees. */
     void begin() {
         dispatcher.beginRound();
-        keyspace.beginRound(backend.beginRound(work.clock().read(startNanos), this::distrust));
+        long systemMillis = work.clock().read(startNanos);
+        keyspace.beginRound(backend.beginRound(systemMillis, this::distrust));
+        work.roundClock().beginRound(keyspace.now(), systemMillis, startNanos);
         if (!backend.isOnlyWriter()) {
             keyspace.forgetStored();
         }

@@ -1,6 +1,8 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientInput;
 import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
@@ -8,13 +10,22 @@ import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
+import dev.logkv.server.connection.TurnBounds;
+import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a round.
+ *
+ * <p>A client's <i>turn</i> is a short pipeline, as {@link TurnBounds} defines it, and no other
+ * client runs in the middle of it. A turn that is interrupted, by the end of the round or by a wait
+ * that only the server causes, leaves its client as the lane's <i>holder</i>. The following rounds
+ * run only the holder until its turn is over.
  */
 final class Turns {
     // A round ends after the command that reaches this number, its size or its time limit.
@@ -24,8 +35,13 @@ final class Turns {
     private static final int FEW_COMMANDS = 8;
     private static final int FEW_COMMANDS_TIME_FACTOR = 50;
 
-    /** A client with more requests yields to the others after this many. */
-    static final int TURN_COMMANDS_MAX = 64;
+    /** After a turn with this many commands, the clients with little input go first. */
+    private static final int LONG_TURN_COMMANDS = Pipeline.PART_REQUESTS_MAX;
+
+    private static final int LITTLE_INPUT_BYTES = 1 << 10;
+
+    /** A holder loses the lane once it has waited this many ticks for output to be read. */
+    private static final int READER_TICKS_MAX = 10;
 
     private final Workspace work;
     private final Owner lane;
@@ -45,6 +61,12 @@ final class Turns {
     private final ArrayDeque<Client> leaving = new ArrayDeque<>();
 
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
+
+    /** The client whose interrupted turn comes first, or null. The lane pins it once more. */
+    private @Nullable Client holder;
+
+    private int holderReaderTicks;
+    private boolean hadLongTurn;
     private int roundCommands;
     private int offloadCommands;
     private long roundStartNanos;
@@ -98,6 +120,17 @@ final class Turns {
 
     void stop() {
         isStopped = true;
+        releaseHolder();
+    }
+
+    /** Counts the time for which slow readers keep the lane waiting. Call it before a round. */
+    void tick() {
+        Client client = holder;
+        if (client != null && client.awaitsReaders() && ++holderReaderTicks > READER_TICKS_MAX) {
+            work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
+            client.input().turn().markYielded();
+            releaseHolder();
+        }
     }
 
     boolean isStopped() {
@@ -108,7 +141,7 @@ final class Turns {
     boolean hasWork() {
         return !jobs.isEmpty()
                 || blocked.mayTimeOut()
-                || (!isStopped && (!ready.isEmpty() || blocked.mayResume()));
+                || (!isStopped && (hasNextTurn() || blocked.mayResume()));
     }
 
     /** Lets the clients move on that have waited for the round's replies to be sent. */
@@ -132,6 +165,10 @@ final class Turns {
         roundStartNanos = startNanos;
         roundCommands = 0;
         hasOffloaded = false;
+        if (hadLongTurn || holder != null) {
+            hadLongTurn = false;
+            advanceShortTurns();
+        }
         runPendingWork();
         runReady();
         return roundCommands + offloadCommands > 0;
@@ -147,6 +184,10 @@ final class Turns {
             int count = offload.conclude(turn);
             roundCommands += count;
             roundTimer.ranTurn(turn.queuedNanos, count);
+            hadLongTurn |= count >= LONG_TURN_COMMANDS;
+            if (count > 0) {
+                markMidTurn(turn.client);
+            }
         }
         boolean isUnfinished = false;
         var interrupted = new ArrayDeque<Client>();
@@ -155,6 +196,7 @@ final class Turns {
             clients.limitInput(client);
             isUnfinished |= turn.isUnfinished();
             if (client.isRunning() && client.input().hasPending()) {
+                updateHolder(client);
                 client.endTurn();
                 client.beginQueueing(turn.queuedNanos);
                 interrupted.push(client);
@@ -178,7 +220,10 @@ final class Turns {
     }
 
     private void runReady() {
-        while (!isStopped && !ready.isEmpty() && hasRoom()) {
+        while (!isStopped && hasNextTurn() && hasRoom()) {
+            if (holder != null && !holder.equals(ready.peek()) && ready.remove(holder)) {
+                ready.addFirst(holder);
+            }
             work.lookups().beforeTurn(ready);
             timer.restart(); // the lookups are not the first command's time
             Client client = ready.remove();
@@ -188,6 +233,33 @@ final class Turns {
                 client.unpin(); // it has ended
             }
         }
+    }
+
+    /** Returns whether a queued client may run. It first releases a holder that has left. */
+    private boolean hasNextTurn() {
+        if (holder != null && (holder.hasEnded() || lane.isFollower())) {
+            releaseHolder();
+        }
+        return holder == null ? !ready.isEmpty() : holder.state() instanceof Queued;
+    }
+
+    /**
+     * Moves the clients with little input to the front of the queue, in their order. Otherwise a
+     * single request would wait for a long turn of every client before it.
+     */
+    private void advanceShortTurns() {
+        var others = new ArrayList<Client>();
+        int advanced = 0;
+        for (int i = ready.size(); i > 0; i--) {
+            Client client = ready.remove();
+            boolean isShort = client.input().queuedBytes() <= LITTLE_INPUT_BYTES;
+            if (client.input().awaitsThread() || (isShort && ++advanced <= ROUND_COMMANDS_MAX)) {
+                ready.add(client);
+            } else {
+                others.add(client);
+            }
+        }
+        ready.addAll(others);
     }
 
     /** Runs what must precede any further request. */
@@ -223,19 +295,28 @@ final class Turns {
 
     private void runTurn(Client client, long queuedNanos) {
         client.beginTurn();
+        ClientInput input = client.input();
+        input.planTurn();
         boolean mayHaveMore = true;
         int earlierCommands = roundCommands;
+        int requestsLeft = client.isMidTurn() ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
         try {
-            int count = 0;
+            if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
+                // In the middle of its turn, it would make the readers wait for the stall too.
+                work.pause().holdForStall(client);
+                return;
+            }
             do {
                 mayHaveMore = runNext(client, queuedNanos);
                 clients.limitInput(client);
                 runPendingWork();
             } while (mayHaveMore
-                    && ++count < TURN_COMMANDS_MAX
+                    && --requestsLeft > 0
+                    && input.turn().bytesLeft() > 0
                     && client.isRunning()
-                    && !client.input().hasPending()
+                    && !input.hasPending()
                     && hasRoom());
+            hadLongTurn |= roundCommands - earlierCommands >= LONG_TURN_COMMANDS;
             if (client.isWaiting() && !client.isBlocked()) {
                 client.keepQueuedTime(queuedNanos);
                 earlierCommands += client.isParked() ? 1 : 0; // its retry counts instead
@@ -243,13 +324,14 @@ final class Turns {
             roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
         } finally {
             if (!offload.endsWith(client)) {
-                endTurn(client, mayHaveMore);
+                endTurn(client, mayHaveMore && !input.isDrained());
             }
         }
     }
 
     /** A pending request is for another lane, or is the next part of one that has just run. */
     private void endTurn(Client client, boolean mayHaveMore) {
+        updateHolder(client);
         boolean moves = client.isRunning() && client.input().hasPending();
         if (moves && client.output().outbox() != null) {
             client.beginLeaving();
@@ -265,6 +347,42 @@ final class Turns {
         }
     }
 
+    /** A follower's data changes between its rounds anyway. */
+    private void markMidTurn(Client client) {
+        client.setMidTurn(!lane.isFollower() && !client.input().turn().hasYielded());
+    }
+
+    /** Makes a client that stops running the holder, if its turn has begun and continues here. */
+    private void updateHolder(Client client) {
+        ClientInput input = client.input();
+        boolean continues =
+                client.isWaiting()
+                        ? client.awaitsStore() || client.awaitsReaders()
+                        : input.hasPending()
+                                ? input.hasPendingFor(lane)
+                                : input.turn().bytesLeft() > 0;
+        if (client.isMidTurn() && continues && !client.hasEnded() && !isStopped) {
+            if (holder == null) {
+                holder = client;
+                holderReaderTicks = 0;
+                client.pin(lane);
+            }
+            assert client.equals(holder) : "two turns have begun";
+        } else if (client.equals(holder)) {
+            releaseHolder();
+        } else {
+            client.setMidTurn(false);
+        }
+    }
+
+    private void releaseHolder() {
+        if (holder != null) {
+            holder.setMidTurn(false);
+            holder.unpin();
+            holder = null;
+        }
+    }
+
     /** Runs a client's next request. Returns false if it has none for this lane now. */
     private boolean runNext(Client client, long queuedNanos) {
         try {
@@ -273,16 +391,7 @@ final class Turns {
                 return false;
             }
             if (!hasOffloaded && request instanceof Run run && offload.takes(client, run)) {
-                int part =
-                        (ROUND_COMMANDS_MAX - roundCommands - offloadCommands) / (ready.size() + 1);
-                offloadCommands +=
-                        Math.max(
-                                1,
-                                offload.add(
-                                        client,
-                                        queuedNanos,
-                                        run,
-                                        Math.max(TURN_COMMANDS_MAX, part)));
+                offloadCommands += Math.max(1, offload.add(client, queuedNanos, run));
                 if (run.place() == Retry.Place.THREAD) {
                     overlay.markRoundFull();
                 }
@@ -290,6 +399,9 @@ final class Turns {
             }
             roundCommands++;
             dispatcher.dispatch(client, request);
+            if (!client.isMidTurn() && !client.input().hasPending() && concernsOthers(request)) {
+                markMidTurn(client);
+            }
             if (client.session().isQuitting()) {
                 client.disconnect(null);
             }
@@ -298,6 +410,13 @@ final class Turns {
             client.disconnect(work.failures().ofCommand(e).reply());
         }
         return true;
+    }
+
+    /** Returns false for a request that only prepares a connection or a transaction. */
+    private static boolean concernsOthers(Request request) {
+        return request instanceof Run run
+                && !run.command().has(Flag.HANDSHAKE)
+                && !run.command().has(Flag.BEGINS_TRANSACTION);
     }
 
     private boolean hasRoom() {

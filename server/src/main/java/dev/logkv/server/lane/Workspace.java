@@ -33,6 +33,7 @@ record Workspace(
         Rehearsals rehearsals,
         Lookups lookups,
         CommandTimer timer,
+        RoundClock roundClock,
         @Nullable Deliveries deliveries,
         long roundBytesMax,
         ScheduledExecutorService loop,

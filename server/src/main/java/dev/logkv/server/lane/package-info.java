@@ -14,7 +14,8 @@
  *
  * <ol>
  *   <li>{@code Turns} runs queued clients until a limit of commands, bytes or time. Handlers write
- *       to the overlay, not to the store, and read through it, so each sees all earlier commands.
+ *       to the overlay, not to the store, and read through it, so each sees all earlier commands. A
+ *       turn that does not fit continues in the next round, before any other client's.
  *   <li>The backend commits the overlay's effects as one atomic batch. All clients of the round
  *       share that write and its fsync, which is why the rate rises with the number of clients.
  *   <li>The outbox sends the replies.
@@ -85,7 +86,8 @@
  * <ol>
  *   <li>If the lookups have found a request's data on disk, its client <i>parks</i> ({@code
  *       Parking}) without running it. After a miss that they could not foresee, the savepoint first
- *       undoes the request. The round continues, and the client's earlier replies leave with it.
+ *       undoes the request. The client's earlier replies leave with the round. Other clients
+ *       continue, unless its turn has begun.
  *   <li>{@code Loaders} read all that the lookups have missed for that client, in parallel. Where
  *       reads depend on reads, they <i>rehearse</i> the command: they run its handler on a private
  *       keyspace and discard all output ({@code Rehearsals}). After an unforeseen miss, they also

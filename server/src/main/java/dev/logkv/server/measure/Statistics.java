@@ -42,7 +42,9 @@ public final class Statistics {
         /** Commands and sweeps that have waited for the disk on the event loop, delaying all. */
         TOTAL_INLINE_READS,
         /** Reads that a follower has served although no leader had confirmed its data. */
-        STALE_READS
+        STALE_READS,
+        /** Short pipelines that other clients have interrupted, because replies were not read. */
+        TOTAL_INTERRUPTED_PIPELINES
     }
 
     /** A current value. Its name in lower case is its field in {@code INFO}. */

@@ -5,9 +5,10 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time of each round. It follows the system clock in both directions, so that one wrong reading
- * cannot freeze it. A jump is logged, and is accepted only if a second reading confirms it, because
- * a single reading far in the future would expire keys for good.
+ * The time of each round. If the system clock steps back a little, this time stands until the clock
+ * has caught up. It follows a jump in either direction, so that one wrong setting cannot freeze it.
+ * A jump is logged, and is accepted only if a second reading confirms it, because a single reading
+ * far in the future would expire keys for good.
  */
 public final class WallClock {
     private static final System.Logger LOG = System.getLogger(WallClock.class.getName());
@@ -16,6 +17,10 @@ public final class WallClock {
     private final InstantSource source;
     private long lastMillis;
     private long lastNanos;
+
+    // The latest argument of makeUnique, and its last result.
+    private long latestMicros;
+    private long uniqueMicros;
 
     public WallClock(InstantSource source) {
         this.source = source;
@@ -53,8 +58,19 @@ public final class WallClock {
                             + Instant.ofEpochMilli(millis)
                             + "; keys expire by the new time");
         }
-        lastMillis = millis;
+        lastMillis = lastMillis - millis > JUMP_MILLIS ? millis : Math.max(millis, lastMillis);
         lastNanos = nanos;
-        return millis;
+        return lastMillis;
+    }
+
+    /**
+     * Returns a time in epoch microseconds, raised above all earlier results unless the clock has
+     * jumped back. Any thread may call this.
+     */
+    public synchronized long makeUnique(long micros) {
+        boolean hasJumped = latestMicros - micros > JUMP_MILLIS * 1000;
+        latestMicros = hasJumped ? micros : Math.max(micros, latestMicros);
+        uniqueMicros = hasJumped ? micros : Math.max(micros, uniqueMicros + 1);
+        return uniqueMicros;
     }
 }

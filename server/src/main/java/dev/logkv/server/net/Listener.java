@@ -1,6 +1,7 @@
 package dev.logkv.server.net;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
@@ -8,6 +9,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -46,6 +48,10 @@ public final class Listener {
 
     /** How long a stopping server waits for clients to read their last replies. */
     private static final long DRAIN_SECONDS = 2;
+
+    /** Netty's smaller buffers for a quiet connection would divide a short pipeline. */
+    private static final RecvByteBufAllocator READS =
+            new AdaptiveRecvByteBufAllocator(16 << 10, 16 << 10, 64 << 10).maxMessagesPerRead(16);
 
     private final List<Channel> sockets = new CopyOnWriteArrayList<>();
     private final EventLoop loop;
@@ -95,6 +101,7 @@ public final class Listener {
                         .group(loop, connectionLoops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.AUTO_READ, false)
+                        .childOption(ChannelOption.RECVBUF_ALLOCATOR, READS)
                         .childHandler(initializer);
         this.address = bind(address);
         this.connections = accepted;

@@ -83,20 +83,30 @@ public final class Pause {
 
     /** Holds a request back if it must wait for the end of the pause. Returns whether it must. */
     public boolean hold(Client client, Run request) {
-        Reason reason;
-        if (timer != null
-                && (holdsAll || request.runs(client.session(), Pause::writesOrPublishes))) {
-            reason = Reason.PAUSE;
-        } else if (isStalled && request.runs(client.session(), Command::mayWrite)) {
-            reason = Reason.STALL;
-            client.keepQueuedTime(System.nanoTime());
-        } else {
+        boolean isPaused =
+                timer != null
+                        && (holdsAll || request.runs(client.session(), Pause::writesOrPublishes));
+        if (!isPaused && !(isStalled && request.runs(client.session(), Command::mayWrite))) {
             return false;
         }
-        held.add(client);
         client.input().hold(new Pending(request, null));
-        client.beginWait(new Waiting(reason, 0, () -> held.remove(client)));
+        if (isPaused) {
+            beginWait(client, Reason.PAUSE);
+        } else {
+            holdForStall(client);
+        }
         return true;
+    }
+
+    /** Makes a client wait for the end of the current write stall. */
+    public void holdForStall(Client client) {
+        client.keepQueuedTime(System.nanoTime());
+        beginWait(client, Reason.STALL);
+    }
+
+    private void beginWait(Client client, Reason reason) {
+        held.add(client);
+        client.beginWait(new Waiting(reason, 0, () -> held.remove(client)));
     }
 
     private void checkStall(LongSupplier delayMillis) {

@@ -78,6 +78,11 @@ public final class RequestParser {
         return queuedBytes + chunk.length - position;
     }
 
+    /** Returns the size of that input itself. */
+    public long unparsedBytes() {
+        return queuedBytes() - (long) ARRAY_BYTES * chunks.size();
+    }
+
     /** Returns how many of the appended arrays it has not begun to parse. */
     public int queuedChunks() {
         return chunks.size();

@@ -238,7 +238,7 @@ public final class Lanes {
 
     /** Returns the lane for a request on a standalone server. */
     Lane standalone(Client client, Command command) {
-        return home.earlierState() != null && mayOvertake(client.session(), command)
+        return home.earlierState() != null && mayOvertake(client, command)
                 ? withoutWaiting()
                 : home;
     }
@@ -330,12 +330,17 @@ public final class Lanes {
     /**
      * Only the home lane sees keys change, and keeps messages in order with their subscriptions.
      */
-    private static boolean mayOvertake(ClientSession session, Command command) {
+    private static boolean mayOvertake(Client client, Command command) {
+        ClientSession session = client.session();
         if (command.has(Flag.HANDSHAKE)) {
             return command.route() != Route.HOME_LANE
                     || (!session.isSubscribed() && session.tracker() == null);
         }
-        return command.isDeferrable() && !command.has(Flag.BLOCKING) && session.tracker() == null;
+        // The large command would take effect between this read and the rest of its pipeline.
+        return command.isDeferrable()
+                && !command.has(Flag.BLOCKING)
+                && session.tracker() == null
+                && client.input().queuedBytes() == 0;
     }
 
     private @Nullable Lane ofKey(byte[] name) {

@@ -74,6 +74,14 @@ final class ReplicaBackend implements Backend {
     }
 
     @Override
+    public long advanceRound(long millis) {
+        if (lead != null) {
+            replica.advanceRound(millis);
+        }
+        return millis;
+    }
+
+    @Override
     public boolean isFollower() {
         return lead == null;
     }

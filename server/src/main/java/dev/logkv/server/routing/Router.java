@@ -118,7 +118,7 @@ final class Router {
     private Owner laneWithoutKeys(Client client, Command command, @Nullable Owner current) {
         boolean stays =
                 command.route() == Route.CURRENT_LANE
-                        || (client.output().outbox() != null
+                        || ((client.output().outbox() != null || client.isMidTurn())
                                 && command.scope() != Scope.KEY
                                 && command.route() != Route.HOME_LANE);
         return stays && current != null ? current : lanes.home();

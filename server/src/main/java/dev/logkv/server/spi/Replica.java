@@ -27,6 +27,9 @@ public interface Replica extends Committer {
      */
     @Nullable Lead beginRound(long millis);
 
+    /** Raises the time that the current round commits with, because its requests use that time. */
+    default void advanceRound(long millis) {}
+
     /** Brings a follower up to date. The result completes on any thread. Calls do not overlap. */
     default CompletableFuture<Freshness> catchUp() {
         return CompletableFuture.completedFuture(Freshness.CURRENT);

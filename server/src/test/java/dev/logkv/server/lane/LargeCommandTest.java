@@ -246,17 +246,36 @@ class LargeCommandTest {
                 }
                 assertThat(other.run("ZSCORE z m100")).isEqualTo("100");
                 assertThat(other.list("ZRANGE", "z", 0, -1)).hasSize(MEMBERS);
-                other.send("ZCARD", "z").send("ZADD", "z", 200, "new").send("ZCARD", "z");
-                assertThat(other.read()).isEqualTo(":" + MEMBERS);
+                other.send("ZCARD", "z").send("ZADD", "z", 200, "new").send("ZCARD", "z").flush();
             } finally {
                 mayContinue.complete(true);
             }
 
             assertThat(client.read()).isEqualTo(":351");
-            assertThat(other.read(2)).containsExactly(":1", ":250");
+            assertThat(other.read(3)).containsExactly(":249", ":1", ":250");
             assertThat(other.run("ZSCORE z m100")).isEqualTo("nil");
         }
         assertThat(store.stats().snapshots()).isZero();
+    }
+
+    @Test
+    @Timeout(60)
+    void read_duringALargeCommandInAPipeline_waitsForThatPipeline() {
+        mayContinue = new CompletableFuture<>();
+        try (var other = new RespClient(server.address())) {
+            client.sendRaw("ZCARD z\r\nZREMRANGEBYSCORE z 100 450\r\nZADD z 1 new\r\n").flush();
+            try {
+                while (records().isEmpty()) {
+                    Thread.onSpinWait();
+                }
+                other.send("ZCARD", "z").flush();
+            } finally {
+                mayContinue.complete(true);
+            }
+
+            assertThat(client.read(3)).containsExactly(":" + MEMBERS, ":351", ":1");
+            assertThat(other.read()).isEqualTo(":250");
+        }
     }
 
     @Test
@@ -277,9 +296,11 @@ class LargeCommandTest {
                 assertThat(other.run("CLIENT ID")).startsWith(":");
                 assertThat(subscriber.run("PING")).startsWith("[pong");
                 other.sendRaw("CLIENT SETNAME a\r\nCLIENT SETINFO LIB-NAME b\r\nSELECT 1\r\n")
-                        .sendRaw("HLEN h\r\nRESET\r\nHLEN d\r\nECHO c\r\nSET k v\r\nPING\r\n");
-                assertThat(other.read(7))
-                        .containsExactly("+OK", "+OK", "+OK", ":0", "+RESET", ":0", "c");
+                        .sendRaw("HLEN h\r\n");
+                assertThat(other.read(4)).containsExactly("+OK", "+OK", "+OK", ":0");
+                assertThat(other.sendRaw("RESET\r\nHLEN d\r\n").read(2))
+                        .containsExactly("+RESET", ":0");
+                assertThat(other.sendRaw("ECHO c\r\nSET k v\r\nPING\r\n").read()).isEqualTo("c");
                 assertThat(subscriber.run("QUIT") + subscriber.read()).isEqualTo("+OKclosed");
             } finally {
                 mayContinue.complete(true);

@@ -146,11 +146,11 @@ public final class ServerCommands {
         Replication.of(deployment).writeRole(call.reply());
     }
 
-    /** Replies with the time by which keys expire, which has a resolution of a millisecond. */
     private static void time(Call call) {
+        long micros = Execution.of(call).uniqueMicros();
         call.reply().array(2);
-        call.reply().bulk(Long.toString(call.now() / 1000));
-        call.reply().bulk(Long.toString(call.now() % 1000 * 1000));
+        call.reply().bulk(Long.toString(micros / 1_000_000));
+        call.reply().bulk(Long.toString(micros % 1_000_000));
     }
 
     private void waitForReplicas(Call call) {

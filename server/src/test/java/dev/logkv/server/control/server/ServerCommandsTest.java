@@ -3,6 +3,8 @@ package dev.logkv.server.control.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.TestServer;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,6 +74,42 @@ class ServerCommandsTest {
                         "PING")
                 .forEach(server::run);
         server.expect("SLOWLOG LEN", ":3");
+    }
+
+    @Test
+    void time_calledRepeatedly_risesUntilTheClockJumpsBack() {
+        assertThat(server.client().sendRaw("TIME\r\nMULTI\r\nTIME\r\nTIME\r\nEXEC\r\n").read(5))
+                .startsWith("[1800000000, 0]")
+                .endsWith("[[1800000000, 1], [1800000000, 2]]");
+        server.run("SET k v PX 100");
+
+        server.advance(-1000);
+        server.expect("TIME", "[1800000000, 3]");
+        server.expect("PTTL k", ":100");
+
+        server.advance(-60_000);
+        server.expect("TIME", "[1799999939, 0]");
+        server.expect("PTTL k", ":61100");
+    }
+
+    @Test
+    void time_onTheSystemClock_agreesWithTheExpiryOfTheCommandsAroundIt() {
+        server.restart(options -> options.clock(InstantSource.system()));
+        for (int i = 0; i < 2000; i++) {
+            server.client().sendRaw("SET k v PX 100000\r\nPEXPIRETIME k\r\nTIME\r\n");
+        }
+
+        var times = new ArrayList<Long>(List.of(0L));
+        for (int i = 0; i < 2000; i++) {
+            List<String> replies = server.client().read(3);
+            long setMillis = Long.parseLong(replies.get(1).substring(1)) - 100_000;
+            String[] time = replies.get(2).split("\\D+", -1);
+            long micros = Long.parseLong(time[1]) * 1_000_000 + Long.parseLong(time[2]);
+            assertThat(setMillis).isBetween(times.getLast() / 1000 - 1, micros / 1000);
+            assertThat(micros).isGreaterThan(times.getLast());
+            times.add(micros);
+        }
+        assertThat(times).anyMatch(micros -> micros % 1000 != 0);
     }
 
     @Test
