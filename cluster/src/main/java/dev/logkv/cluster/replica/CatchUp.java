@@ -2,6 +2,7 @@ package dev.logkv.cluster.replica;
 
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
+import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.Voter;
 import dev.logkv.cluster.replica.TermCheck.Answer;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If that takes too long, later reads get the same result without a wait, and the node's tick
  * repeats the attempt until one succeeds in time.
+ *
+ * <p>A replica that has not caught up since its node's start is behind, and never cut off. Its data
+ * is as old as the outage, and a working leader may take more than a second to contact it again.
  */
 final class CatchUp {
     /** Enough for a handover, and for most elections. */
@@ -46,14 +50,21 @@ final class CatchUp {
     private final ReplicaStore store;
     private final TermCheck terms;
     private final NodeClock clock;
+    private final ClusterView view;
     private final AtomicReference<@Nullable Attempt> pending = new AtomicReference<>();
     private volatile Freshness last = Freshness.CURRENT;
     private volatile boolean isStopped;
 
-    CatchUp(RaftGroup group, ReplicaStore store, TermCheck terms, NodeClock clock) {
+    CatchUp(
+            RaftGroup group,
+            ReplicaStore store,
+            TermCheck terms,
+            ClusterView view,
+            NodeClock clock) {
         this.group = group;
         this.store = store;
         this.terms = terms;
+        this.view = view;
         this.clock = clock;
     }
 
@@ -73,7 +84,7 @@ final class CatchUp {
                 begin();
             }
         } else if (clock.nanos() - attempt.startNanos > PATIENCE_NANOS) {
-            end(attempt, attempt.hasLeader ? Freshness.BEHIND : Freshness.CUT_OFF);
+            end(attempt, attempt.hasLeader ? Freshness.BEHIND : unconfirmed());
         } else {
             ask(attempt);
         }
@@ -150,7 +161,7 @@ final class CatchUp {
                                     readIndex.set(answer.readIndex());
                                 } else if (answer.readIndex() == Answer.UNSUPPORTED
                                         && voter.id().equals(leader)) {
-                                    end(attempt, Freshness.CUT_OFF);
+                                    end(attempt, unconfirmed());
                                 }
                                 if (agreeing.incrementAndGet() >= majority) {
                                     aim(
@@ -159,6 +170,13 @@ final class CatchUp {
                                 }
                             });
         }
+    }
+
+    /** Returns the result of an attempt for which no leader has given a read index. */
+    private Freshness unconfirmed() {
+        boolean hasCaughtUp =
+                view.tracker().behindMillis(view.id(), store.applied().shard().index()).isPresent();
+        return hasCaughtUp ? Freshness.CUT_OFF : Freshness.BEHIND;
     }
 
     /** A later answer has a higher index, which a busy follower might chase forever. */
@@ -184,7 +202,7 @@ final class CatchUp {
                         case CURRENT -> "are up to date again";
                         case BEHIND -> "are redirected until it has caught up";
                         case CUT_OFF ->
-                                "may be stale, because no leader answered within a second, or the leader runs an earlier release";
+                                "may be stale, unless replica-serve-stale-data is no: no leader answered within a second, or the leader runs an earlier release";
                     };
             Problems.logLater(
                     result == Freshness.CUT_OFF ? Level.WARNING : Level.INFO,

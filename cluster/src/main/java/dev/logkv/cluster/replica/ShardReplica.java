@@ -88,7 +88,7 @@ public final class ShardReplica implements Replica {
         group = resources.raft().start(directory, machine);
         split = new SplitState(store, group);
         reads = new ReadIndex(group, resources.terms(), clock);
-        catchUp = new CatchUp(group, store, resources.terms(), clock);
+        catchUp = new CatchUp(group, store, resources.terms(), view, clock);
         machine.onApplied(catchUp::check);
     }
 

@@ -152,6 +152,7 @@ class ReplicationTest {
     void catchUp_withoutALeader_waitsOnlyOnce_andIsCurrentAgainAfterAnElection() {
         TestNode survivor = cluster.followers(0).getFirst();
         List<TestNode> others = cluster.nodes.stream().filter(node -> node != survivor).toList();
+        cluster.await(() -> survivor.view().tracker().isCurrent(survivor.id(), 0));
         Replica replica = survivor.replica(0);
         Replica closed = others.getFirst().replica(0);
         IntSupplier stopped = closed.trackReplication();
@@ -168,6 +169,25 @@ class ReplicationTest {
         cluster.put(0, "healed", "v");
         cluster.await(() -> replica.catchUp().join() == Freshness.CURRENT);
         assertThat(survivor.get(0, "healed")).isEqualTo(bytes("v"));
+    }
+
+    @Test
+    void catchUp_afterARestart_isBehindUntilALeaderHasAnswered() {
+        TestNode restarted = cluster.followers(0).getFirst();
+        List<TestNode> others = cluster.nodes.stream().filter(node -> node != restarted).toList();
+        restarted.close();
+        cluster.put(0, "missed", "v");
+        TestNode.closeAll(others);
+        restarted.restart();
+        cluster.await(() -> restarted.replica(0) != null);
+
+        CompletableFuture<?> first = restarted.replica(0).catchUp();
+        restarted.skip(Duration.ofSeconds(1));
+
+        assertThat(first.join()).isEqualTo(Freshness.BEHIND);
+        others.forEach(TestNode::restart);
+        cluster.await(() -> restarted.replica(0).catchUp().join() == Freshness.CURRENT);
+        assertThat(restarted.get(0, "missed")).isEqualTo(bytes("v"));
     }
 
     @Test

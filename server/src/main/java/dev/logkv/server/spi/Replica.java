@@ -81,7 +81,10 @@ public interface Replica extends Committer {
     enum Freshness {
         /** The store has every write that was acknowledged before it began. */
         CURRENT,
-        /** It lacks writes that a leader has, or the replica has stopped. Reads are redirected. */
+        /**
+         * It lacks writes that a leader has, has not caught up since its start, or has stopped.
+         * Reads are redirected.
+         */
         BEHIND,
         /**
          * No leader has answered in time. The store is read as it is, if stale reads are allowed.

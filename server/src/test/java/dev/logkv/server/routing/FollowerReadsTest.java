@@ -52,6 +52,8 @@ class FollowerReadsTest {
         assertThat(client.read(3)).containsOnly(reply);
         replica().holdCatchUps(false);
         assertThat(client.run("GET b")).isEqualTo("nil");
+        assertThat(node.run("INFO stats"))
+                .contains(result == Freshness.CUT_OFF ? "stale_reads:3\r" : "stale_reads:0\r");
     }
 
     @ParameterizedTest
@@ -69,6 +71,21 @@ class FollowerReadsTest {
         replica().apply(write);
         assertThat(afterCatchUp(client, "GET b", Freshness.CURRENT)).isEqualTo("new");
         assertThat(node.run("CONFIG GET slave-serve*")).isEqualTo("[slave-serve-stale-data, no]");
+    }
+
+    @Test
+    void forbiddenStaleRead_withoutALeader_waitsForOneAndThenFails() throws Exception {
+        node.run("CONFIG SET replica-serve-stale-data no");
+        unapplied("SET b new");
+        node.cluster().setLeader(0, null);
+        RespClient client = readOnlyClient().sendRaw("GET b\r\nSCAN 0\r\n");
+        client.flush();
+        replica().awaitCatchUp().complete(Freshness.CUT_OFF);
+        node.awaitWaiting(1);
+
+        node.advance(3_000);
+
+        assertThat(client.read(2)).containsOnly("-CLUSTERDOWN The cluster is down");
     }
 
     @Test
