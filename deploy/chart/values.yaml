@@ -10,7 +10,7 @@ image:
   # That of the archive from which you have built the image. Pods run only on such machines; "" allows any.
   architecture: amd64
 
-# Further arguments of 'logkv serve', such as [--scripts, --compression=lz4].
+# Further arguments of 'logkv serve', such as [--scripts, --compression=lz4]. A cluster should have --no-replica-serve-stale-data.
 args: []
 
 # With the key "password". By default, one is generated.
