@@ -9,6 +9,7 @@ import dev.logkv.server.resp.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Writes a row of the command table in the forms of {@code COMMAND INFO} and {@code DOCS}. */
 final class CommandDescriptions {
@@ -57,15 +58,6 @@ final class CommandDescriptions {
         }
     }
 
-    /** The table does not say what a command does to each key, so this is the most it may do. */
-    static void writeKeyFlags(ReplyBuffer reply, Command command) {
-        writeSet(
-                reply,
-                command.has(Flag.WRITE)
-                        ? List.of("RW", "access", "update", "delete")
-                        : List.of("RO", "access"));
-    }
-
     private static List<String> flags(Command command) {
         var flags = new ArrayList<String>();
         addIf(flags, command.has(Flag.WRITE), "write");
@@ -90,21 +82,26 @@ final class CommandDescriptions {
         tips.forEach(reply::bulk);
     }
 
+    /** The first key of a range has a specification of its own if the others' flags differ. */
     private static void writeKeySpecifications(ReplyBuffer reply, Command command) {
         KeyPositions keys = command.keys();
-        reply.set((keys.first() > 0 ? 1 : 0) + (keys.countIndex() > 0 ? 1 : 0));
-        if (keys.first() > 0) {
-            beginKeySpecification(reply, command, keys.first());
-            writeSearch(
-                    reply,
-                    "range",
-                    List.of("lastkey", "keystep", "limit"),
-                    keys.last() < 0 ? keys.last() : keys.last() - keys.first(),
-                    keys.step(),
-                    0);
+        boolean hasRange = keys.first() > 0;
+        List<String> first = KeyFlags.of(command, 0);
+        List<String> others = KeyFlags.of(command, hasRange ? 1 : 0);
+        boolean isSplit = keys.last() != keys.first() && !first.equals(others);
+        reply.set(
+                Stream.of(hasRange, isSplit, keys.countIndex() > 0, keys.search() != null)
+                        .filter(isPresent -> isPresent)
+                        .count());
+        if (isSplit) {
+            writeRange(reply, first, keys.first(), keys.first(), 1);
+            writeRange(reply, others, keys.first() + keys.step(), keys.last(), keys.step());
+        } else if (hasRange) {
+            writeRange(reply, first, keys.first(), keys.last(), keys.step());
         }
         if (keys.countIndex() > 0) {
-            beginKeySpecification(reply, command, keys.countIndex());
+            beginKeySpecification(reply, others);
+            beginAt(reply, keys.countIndex());
             writeSearch(
                     reply,
                     "keynum",
@@ -113,13 +110,35 @@ final class CommandDescriptions {
                     1,
                     keys.countedStep());
         }
+        if (keys.search() != null) { // clients then ask COMMAND GETKEYS
+            beginKeySpecification(reply, others);
+            writeSearch(reply, "unknown", List.of());
+            reply.bulk("find_keys");
+            writeSearch(reply, "unknown", List.of());
+        }
     }
 
-    private static void beginKeySpecification(ReplyBuffer reply, Command command, int index) {
+    private static void writeRange(
+            ReplyBuffer reply, List<String> flags, int first, int last, int step) {
+        beginKeySpecification(reply, flags);
+        beginAt(reply, first);
+        writeSearch(
+                reply,
+                "range",
+                List.of("lastkey", "keystep", "limit"),
+                last < 0 ? last : last - first,
+                step,
+                0);
+    }
+
+    private static void beginKeySpecification(ReplyBuffer reply, List<String> flags) {
         reply.map(3);
         reply.bulk("flags");
-        writeKeyFlags(reply, command);
+        writeSet(reply, flags);
         reply.bulk("begin_search");
+    }
+
+    private static void beginAt(ReplyBuffer reply, int index) {
         writeSearch(reply, "index", List.of("index"), index);
         reply.bulk("find_keys");
     }
@@ -135,7 +154,7 @@ final class CommandDescriptions {
         }
     }
 
-    private static void writeSet(ReplyBuffer reply, List<String> words) {
+    static void writeSet(ReplyBuffer reply, List<String> words) {
         reply.set(words.size());
         words.forEach(reply::status);
     }

@@ -128,13 +128,13 @@ public final class CommandTableCommands {
         }
         List<byte[]> keys = command.keys().keysOf(request);
         call.reply().array(keys.size());
-        for (byte[] key : keys) {
+        for (int i = 0; i < keys.size(); i++) {
             if (withFlags) {
                 call.reply().array(2);
             }
-            call.reply().bulk(key);
+            call.reply().bulk(keys.get(i));
             if (withFlags) {
-                CommandDescriptions.writeKeyFlags(call.reply(), command);
+                CommandDescriptions.writeSet(call.reply(), KeyFlags.of(command, request, i));
             }
         }
     }

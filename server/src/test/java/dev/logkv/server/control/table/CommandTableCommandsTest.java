@@ -6,6 +6,8 @@ import dev.logkv.server.testing.TestServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code COMMAND}. */
 class CommandTableCommandsTest {
@@ -61,11 +63,36 @@ class CommandTableCommandsTest {
                 .contains("get", "client", "client|list");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "GET a                  | [a, [RO, access]]",
+                "EXISTS a               | [a, [RO]]",
+                "SET a 1                | [a, [OW, update]]",
+                "SET a 1 GET            | [a, [RW, access, update]]",
+                "LMOVE a b LEFT RIGHT   | [a, [RW, access, delete]], [b, [RW, insert]]",
+                "SORT a STORE b         | [a, [RO, access]], [b, [OW, update]]",
+                "ZUNIONSTORE a 1 b      | [a, [OW, update]], [b, [RO, access]]"
+            })
+    void getKeysAndFlags_request_saysWhatItDoesToEachKey(String request, String keys) {
+        assertThat(server.run("COMMAND GETKEYSANDFLAGS " + request).replace("+", ""))
+                .isEqualTo("[" + keys + "]");
+    }
+
+    @Test
+    void info_ofKeysWithDifferentFlags_hasASpecificationForEach() {
+        assertThat(server.run("COMMAND INFO bitop"))
+                .contains(
+                        "[flags, [+OW, +update], begin_search, [type, index, spec, [index, :2]], find_keys, [type, range, spec, [lastkey, :0,",
+                        "[flags, [+RO, +access], begin_search, [type, index, spec, [index, :3]], find_keys, [type, range, spec, [lastkey, :-1,");
+        assertThat(server.run("COMMAND INFO xread")).contains("begin_search, [type, unknown,");
+    }
+
     @Test
     void getKeys_request_returnsItsKeysOrAnError() {
         server.expect("COMMAND GETKEYS MSET a 1 b 2", "[a, b]");
         server.expect("COMMAND GETKEYS BLMPOP 0 2 a b LEFT", "[a, b]");
-        server.expect("COMMAND GETKEYSANDFLAGS GET a", "[[a, [+RO, +access]]]");
         server.expect(
                 "COMMAND GETKEYS LMPOP 9 a LEFT", "-ERR Invalid arguments specified for command");
         server.expect(
