@@ -43,6 +43,7 @@ public record Replication(
                 master == null ? null : master.address(),
                 master != null
                         && master.isReachable()
+                        && roles.shardsOf(master).stream().allMatch(shard -> shard.leader() != null)
                         && roles.representedBy(self) != null
                         && roles.isOnline(self),
                 roles.offset(self),

@@ -126,6 +126,9 @@ public final class Roles {
     /**
      * With a reachable majority an election is under way, and a follower holds commands until it
      * ends. Without one, a leader can only be among the nodes that this one cannot reach.
+     *
+     * <p>This node names itself last. It may have lost only its own link to the leader, and another
+     * follower then redirects the clients there.
      */
     private Member standIn(Shard shard) {
         List<Member> assigned =
@@ -134,7 +137,9 @@ public final class Roles {
                 2 * assigned.stream().filter(Member::isReachable).count() > assigned.size();
         return assigned.stream()
                 .filter(member -> member.isReachable() == hasMajority)
-                .min(Comparator.comparing(member -> !hasRole(shard, member, Role.FOLLOWER)))
+                .min(
+                        Comparator.comparing((Member member) -> member.id().equals(topology.self()))
+                                .thenComparing(member -> !hasRole(shard, member, Role.FOLLOWER)))
                 .orElseGet(this::self);
     }
 

@@ -82,7 +82,7 @@ class AllKeysTest {
     }
 
     @Test
-    void flush_onTheStandInForALeader_waitsForTheElection() {
+    void flush_onAFollowerWithoutALeader_waitsForTheElection() {
         node.cluster().setLeader(0, OTHER);
         node.cluster().setLeader(1, null);
         node.cluster().setLeader(2, OTHER);

@@ -101,6 +101,17 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void role_ofAFollowerWithoutALeader_isAReplicaWhoseLinkIsDown() {
+        cluster.setLeader(0, null);
+        cluster.setLeader(1, null);
+        assertThat(run("INFO replication")).contains("role:slave", "master_link_status:down");
+
+        cluster.setLeader(0, OTHER);
+        cluster.setLeader(1, OTHER);
+        assertThat(run("INFO replication")).contains("role:slave", "master_link_status:up");
+    }
+
+    @Test
     void config_onANode_replicatesNotificationsAndReportsFixedValues() {
         assertThat(run("CONFIG GET databases appendfsync cluster-enabled"))
                 .isEqualTo("[databases, 1, appendfsync, always, cluster-enabled, yes]");

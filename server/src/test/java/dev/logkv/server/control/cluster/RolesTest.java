@@ -50,6 +50,14 @@ class RolesTest {
     }
 
     @Test
+    void nodes_onAFollowerThatHasLostOnlyItsLeader_nameTheOtherFollower() {
+        assertThat(TopologyReplies.nodes(roles("bc", "DFF--")).lines())
+                .contains(
+                        "b h:1@11 myself,slave c 0 0 2 connected",
+                        "c h:2@12 master - 0 0 2 connected 0-16383");
+    }
+
+    @Test
     void nodes_onTheMinoritySide_sendClientsToTheOtherSide() {
         assertThat(TopologyReplies.nodes(roles("b", "DFD--")).lines())
                 .contains(
