@@ -40,8 +40,8 @@ final class StatusText {
 
     /** Describes how much of a snapshot a replica has received. */
     static String progress(Copy copy) {
-        return copy.snapshotBytes() <= 0
-                ? "waiting for a snapshot"
+        return copy.isStarting()
+                ? "-"
                 : "%s of %s (%s%%)"
                         .formatted(
                                 Humanize.bytes(copy.bytes()),
@@ -125,7 +125,7 @@ final class StatusText {
         boolean isDown = copy.role() == Role.DOWN;
         return Stream.of(
                 status.name(copy.member()),
-                ClusterStatus.label(copy.role())
+                (copy.isStarting() ? "starting" : ClusterStatus.label(copy.role()))
                         + (copy.role() == Role.FOLLOWER && !copy.isCurrent() ? ", behind" : ""),
                 isDown || copy.role() == Role.COPYING ? "-" : Humanize.count(copy.lag()),
                 isDown

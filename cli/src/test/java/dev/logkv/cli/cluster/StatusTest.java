@@ -86,6 +86,22 @@ class StatusTest {
     }
 
     @Test
+    void status_ofAReplicaThatIsBeingOpened_mentionsNoCopy() {
+        node.reports(
+                status(
+                        7,
+                        member('a', 1, ""),
+                        member('b', 2, ""),
+                        member('c', 3, ""),
+                        shard("ab", ""),
+                        copy('c', "role=copying bytes=0 snapshot_bytes=0")));
+
+        assertThat(run().out())
+                .contains("warning: node 127.0.0.1:3 is starting its replica of shard 0")
+                .doesNotContain("copying", "snapshot");
+    }
+
+    @Test
     void status_ofNodesThatAnswerButDoNotWork_warnsOfEach() {
         node.reports(
                 status(

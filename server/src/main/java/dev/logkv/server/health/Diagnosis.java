@@ -198,7 +198,9 @@ public final class Diagnosis {
                                     offset > 0 ? "ahead of" : "behind"));
         }
         checkCopies(member, "has no running replica of", copy -> copy.role() == Role.DOWN);
-        checkCopies(member, "is copying", copy -> copy.role() == Role.COPYING);
+        checkCopies(member, "is starting its replica of", Copy::isStarting);
+        checkCopies(
+                member, "is copying", copy -> copy.role() == Role.COPYING && !copy.isStarting());
         checkCopies(
                 member,
                 "has not caught up on",

@@ -224,6 +224,11 @@ public record Topology(
                     role == Role.LEADER || role == Role.FOLLOWER);
         }
 
+        /** Returns whether it is being opened or waits for a snapshot, which look the same. */
+        public boolean isStarting() {
+            return role == Role.COPYING && snapshotBytes <= 0;
+        }
+
         /** Returns whether it runs and has a vote. */
         public boolean votes() {
             return role == Role.LEADER || role == Role.FOLLOWER;
@@ -236,7 +241,7 @@ public record Topology(
         FOLLOWER,
         /** It has the data, but does not vote yet, or no longer. */
         LEARNER,
-        /** It needs or is receiving a snapshot. */
+        /** It is being opened, or needs or is receiving a snapshot. */
         COPYING,
         /** It should vote, but its node is unreachable or does not have it. */
         DOWN

@@ -87,7 +87,7 @@ function replicaState({ role, current, lag, bytes, snapshot_bytes: snapshotBytes
     case 'down':
       return element('span.alert', lag == null ? 'down' : `down, ${behind}`);
     case 'copying':
-      return element('span.muted', snapshotBytes > 0 ? `copying, ${format.percent(bytes / snapshotBytes)}` : role);
+      return element('span.muted', snapshotBytes > 0 ? `copying, ${format.percent(bytes / snapshotBytes)}` : 'starting');
     case 'learner':
       return element('span.muted', `learner, ${behind}`);
     default:
