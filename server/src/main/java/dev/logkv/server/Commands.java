@@ -77,7 +77,8 @@ final class Commands {
     static void declare(Core core, Deployment deployment) {
         Node node = core.node();
         var persistence =
-                new PersistenceCommands(deployment, node.clock(), node.loop(), node.failures());
+                new PersistenceCommands(
+                        deployment, node.clock(), node.statistics(), node.loop(), node.failures());
         declare(
                 core.commands(),
                 Receiver.of(

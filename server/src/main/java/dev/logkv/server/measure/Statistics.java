@@ -2,6 +2,8 @@ package dev.logkv.server.measure;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,6 +86,8 @@ public final class Statistics {
     private final LatencySpikes spikes = new LatencySpikes();
     private @Nullable Histogram[] durations = new Histogram[0];
     private boolean tracksDurations = true;
+    private List<Command> writeCommands = List.of();
+    private long writesBeforeReset;
 
     /** Starts to measure latencies, which costs readings of the clock. Call it before the start. */
     public Latencies measureLatencies() {
@@ -164,6 +168,18 @@ public final class Statistics {
         return commands.getOpaque(indexOf(command, counter));
     }
 
+    /**
+     * Returns how many write commands have succeeded since the start, regardless of {@link #reset}.
+     * Call it on the event loop.
+     */
+    public long writes() {
+        long count = writesBeforeReset;
+        for (Command command : writeCommands) {
+            count += get(command, CommandCounter.CALLS) - get(command, CommandCounter.FAILED_CALLS);
+        }
+        return count;
+    }
+
     /** Returns the number of error replies by their code, such as {@code WRONGTYPE}. */
     public SortedMap<String, Long> errors() {
         return new TreeMap<>(errors);
@@ -171,6 +187,7 @@ public final class Statistics {
 
     /** Sets all counters to zero. Must be called on the event loop. */
     public void reset() {
+        writesBeforeReset = writes();
         for (int i = 0; i < counters.length(); i++) {
             counters.setOpaque(i, 0);
         }
@@ -182,6 +199,7 @@ public final class Statistics {
     }
 
     public void start(CommandTable table) {
+        writeCommands = table.all().stream().filter(command -> command.has(Flag.WRITE)).toList();
         durations = new Histogram[table.all().size()];
         commands = new AtomicLongArray(table.all().size() * COMMAND_COUNTERS);
     }

@@ -13,6 +13,7 @@ import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.Report;
 import dev.logkv.server.control.client.ClientCommands;
 import dev.logkv.server.lane.Execution;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
@@ -28,22 +29,26 @@ import java.util.concurrent.TimeUnit;
 public final class PersistenceCommands {
     private final Deployment deployment;
     private final WallClock clock;
+    private final Statistics statistics;
     private final ReplicaWaits waits;
     private final StoreTask sync;
     private final StoreTask flush;
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
     private CompletableFuture<?> rewriting = saving;
     private long savedSeconds;
+    private long savedWrites;
     private long saves;
 
     public PersistenceCommands(
             Deployment deployment,
             WallClock clock,
+            Statistics statistics,
             ScheduledExecutorService loop,
             Failures failures) {
         waits = new ReplicaWaits(deployment, loop);
         this.deployment = deployment;
         this.clock = clock;
+        this.statistics = statistics;
         sync = new StoreTask(deployment.stores(), loop, failures, LogKV::sync);
         flush = new StoreTask(deployment.stores(), loop, failures, LogKV::flush);
         savedSeconds = clock.lastMillis() / 1000;
@@ -71,6 +76,7 @@ public final class PersistenceCommands {
 
     /** Writes the fields of {@code INFO} by which tools await these commands. */
     void writeInfo(Report report) {
+        report.add("rdb_changes_since_last_save", Math.max(0, statistics.writes() - savedWrites));
         report.add("rdb_bgsave_in_progress", saving.isDone() ? 0 : 1);
         report.add("rdb_last_save_time", savedSeconds);
         report.add("rdb_last_bgsave_status", sync.status());
@@ -96,11 +102,13 @@ public final class PersistenceCommands {
     }
 
     private void startSave(Call call) {
+        long writes = statistics.writes();
         saving =
                 sync.request(call)
                         .thenRun(
                                 () -> {
                                     savedSeconds = clock.lastMillis() / 1000;
+                                    savedWrites = writes;
                                     saves++;
                                 });
     }

@@ -37,6 +37,20 @@ class PersistenceCommandsTest {
     }
 
     @Test
+    void changesSinceLastSave_countSuccessfulWrites_untilASave() {
+        server.run("SET k v");
+        server.run("GET k");
+        server.run("INCR k");
+        server.run("CONFIG RESETSTAT");
+        server.run("DEL k");
+        assertThat(server.run("INFO persistence")).contains("rdb_changes_since_last_save:2\r");
+
+        server.expect("SAVE", "+OK");
+
+        assertThat(server.run("INFO persistence")).contains("rdb_changes_since_last_save:0\r");
+    }
+
+    @Test
     void bgrewriteaof_flushesTheLog() {
         server.run("SET k 1");
         assertThat(server.run("BGREWRITEAOF")).endsWith("started");
