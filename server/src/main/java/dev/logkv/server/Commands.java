@@ -4,6 +4,7 @@ import dev.logkv.server.acl.CommandNames;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.Deployment;
@@ -157,7 +158,8 @@ final class Commands {
             SentinelCommands.declare(table, node.map(Commands::sentinel));
         }
 
-        KeyCommands.declare(table);
+        KeyCommands.declare(
+                table, server.map(s -> new FlushLog(s.deployment().backups().hasTarget())));
         DumpCommands.declare(table, nodeLimits);
         StringCommands.declare(table);
         HyperLogLogCommands.declare(table);

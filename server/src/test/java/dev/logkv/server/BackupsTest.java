@@ -18,6 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a server's continuous backup, and how it is reported. */
 class BackupsTest {
@@ -80,16 +82,19 @@ class BackupsTest {
         }
     }
 
-    @Test
-    void flush_isLoggedWithItsTime_unlessItIsRefused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void flush_isLoggedWithItsTime_andAdvisesARestoreOnlyWithABackup(boolean hasBackup) {
         Logger logger = Logger.getLogger("dev.logkv.server.command.FlushLog");
         List<String> lines = new CopyOnWriteArrayList<>();
         logger.setFilter(record -> !lines.add(record.getMessage()));
         Instant time = Instant.parse("2027-01-31T10:15:07.250Z");
-        try (LogKV store = LogKV.inMemory();
-                var server =
-                        LogKVServer.start(
-                                store, ServerOptions.builder().port(0).clock(() -> time).build())) {
+        ServerOptions.Builder options = ServerOptions.builder().port(0).clock(() -> time);
+        if (hasBackup) {
+            options.backup(repository(), ContinuousBackup.Policy.DEFAULT);
+        }
+        try (LogKV store = LogKV.open(root.resolve("data"));
+                var server = LogKVServer.start(store, options.build())) {
             assertThatThrownBy(() -> server.execute("FLUSHALL", "NOW"))
                     .hasMessageContaining("syntax");
             server.execute("flushall");
@@ -100,7 +105,8 @@ class BackupsTest {
 
         assertThat(lines).hasSize(2);
         assertThat(lines.getFirst())
-                .contains("FLUSHALL at " + time, "--until 2027-01-31T10:15:06.250Z");
+                .startsWith("FLUSHALL at " + time)
+                .endsWith(hasBackup ? "--until 2027-01-31T10:15:06.250Z" : time.toString());
         assertThat(lines.getLast()).startsWith("FLUSHDB of database 0 at " + time);
     }
 

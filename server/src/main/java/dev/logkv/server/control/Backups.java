@@ -132,6 +132,11 @@ public final class Backups implements AutoCloseable {
         }
     }
 
+    /** Returns whether the server was given a repository. */
+    public boolean hasTarget() {
+        return target != null;
+    }
+
     private synchronized BackupState state(int shard) {
         if (target == null) {
             return BackupState.OFF;

@@ -9,6 +9,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.NamedDatabases;
+import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Route;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.command.ScanOptions;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
 final class DatabaseCommands {
     private DatabaseCommands() {}
 
-    static void declare(CommandTable table) {
+    static void declare(CommandTable table, Receiver<FlushLog> flushLog) {
         Rows group = table.group(Group.GENERIC);
         group.read("scan", -2, "cursor [MATCH pattern] [COUNT count] [TYPE type]")
                 .allKeys()
@@ -48,13 +49,15 @@ final class DatabaseCommands {
                 .allKeys()
                 .dangerous()
                 .about(Category.KEYSPACE)
-                .runs(call -> flush(call, call.database().index(), 1));
+                .runs(flushLog, (log, call) -> flush(call, log, call.database().index(), 1));
         group.write("flushall", -1, "[ASYNC | SYNC]")
                 .allKeys()
                 .dangerous()
                 .about(Category.KEYSPACE)
                 .inDatabases(NamedDatabases.ALL)
-                .runs(call -> flush(call, 0, call.keyspace().databaseCount()));
+                .runs(
+                        flushLog,
+                        (log, call) -> flush(call, log, 0, call.keyspace().databaseCount()));
         group.write("swapdb", 3, "index1 index2")
                 .noKeys()
                 .dangerous(FAST)
@@ -99,7 +102,7 @@ final class DatabaseCommands {
                         call.reply()::array);
     }
 
-    private static void flush(Call call, int first, int count) {
+    private static void flush(Call call, FlushLog log, int first, int count) {
         if (call.count() > 2
                 || (call.count() == 2 && !Set.of("ASYNC", "SYNC").contains(call.keyword(1)))) {
             throw CommandException.syntax();
@@ -107,7 +110,7 @@ final class DatabaseCommands {
         for (int index = first; index < first + count; index++) {
             call.keyspace().database(index).flush();
         }
-        FlushLog.add(
+        log.add(
                 call,
                 call.keyword(0).equals("FLUSHALL") ? "FLUSHALL" : "FLUSHDB of database " + first);
         call.reply().ok();

@@ -9,9 +9,11 @@ import static dev.logkv.server.command.Permission.WRITE;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.NamedDatabases;
+import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
@@ -31,8 +33,8 @@ public final class KeyCommands {
     private KeyCommands() {}
 
     /** Declares all commands of this package. */
-    public static void declare(CommandTable table) {
-        DatabaseCommands.declare(table);
+    public static void declare(CommandTable table, Receiver<FlushLog> flushLog) {
+        DatabaseCommands.declare(table, flushLog);
         declareOwn(table);
         MemoryCommand.declare(table);
         ExpiryCommands.declare(table);
