@@ -122,7 +122,7 @@ public final class HashValue extends MemberTable {
         long oldLength = super.valueLength(field);
         if (oldLength < 0) {
             insert(field, value);
-        } else if (staysInline(0, value.length - oldLength)) {
+        } else if (staysInline(0, value.length - oldLength, field, value)) {
             InlineMembers inline = inline();
             inline.find(field);
             item.setBody(inline.withValue(value));

@@ -81,6 +81,10 @@ public final class InlineMembers {
         return Arrays.copyOfRange(body, valueStart, end);
     }
 
+    int memberLength() {
+        return memberEnd - memberStart;
+    }
+
     public int valueLength() {
         return end - valueStart;
     }

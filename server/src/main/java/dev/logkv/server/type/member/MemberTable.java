@@ -48,6 +48,9 @@ public abstract class MemberTable {
     private static final int INLINE_MEMBERS_MAX = 128;
     private static final int INLINE_BYTES_MAX = 2 << 10;
 
+    /** Redis keeps the insertion order of a hash whose fields and values are no longer. */
+    private static final int ORDERED_BYTES_MAX = 64;
+
     protected final Item item;
     private final Type type;
 
@@ -161,7 +164,7 @@ public abstract class MemberTable {
         if (!item.exists()) {
             item.reset(type);
         }
-        if (staysInline(1, InlineMembers.length(member, value))) {
+        if (staysInline(1, InlineMembers.length(member, value), member, value)) {
             int offset = inlineOffset(member, value);
             item.setBody(InlineMembers.splice(item.body(), offset, offset, member, value));
         } else {
@@ -179,14 +182,27 @@ public abstract class MemberTable {
         }
     }
 
-    /** Returns whether the table is inline after a growth, and moves it to elements if not. */
-    protected final boolean staysInline(int moreMembers, long moreBytes) {
+    /**
+     * Returns whether the table is inline after a member is added or changed, and moves it to
+     * elements if not.
+     */
+    protected final boolean staysInline(
+            int moreMembers, long moreBytes, byte[] member, byte[] value) {
         if (item.isInline()
                 && (item.size() + moreMembers > INLINE_MEMBERS_MAX
-                        || item.body().length + moreBytes > INLINE_BYTES_MAX)) {
+                        || (item.body().length + moreBytes > INLINE_BYTES_MAX
+                                && !keepsOrderWith(member, value)))) {
             moveToElements();
         }
         return item.isInline();
+    }
+
+    private boolean keepsOrderWith(byte[] member, byte[] value) {
+        int longest = Math.max(member.length, value.length);
+        for (InlineMembers inline = inline(); type == Type.HASH && inline.next(); ) {
+            longest = Math.max(longest, Math.max(inline.memberLength(), inline.valueLength()));
+        }
+        return type == Type.HASH && longest <= ORDERED_BYTES_MAX;
     }
 
     /** Moves the members of an inline table to elements. */

@@ -249,7 +249,7 @@ public final class SetCommands {
 
     private static void replyAll(Call call, SetValue set) {
         call.reply().set(set.size());
-        set.forEach(entry -> call.reply().bulk(entry.member()));
+        set.forEachInRedisOrder(call.reply()::bulk);
     }
 
     private static SetValue set(Call call) {

@@ -9,7 +9,10 @@ import dev.logkv.server.type.member.InlineMembers;
 import dev.logkv.server.type.member.MemberElements;
 import dev.logkv.server.type.member.MemberTable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A set. An inline one has empty values, and keeps insertion order unless all members are integers,
@@ -17,6 +20,9 @@ import java.util.Objects;
  * index maps the positions 0 to size - 1 back to names, so that a random choice is one lookup.
  */
 public final class SetValue extends MemberTable {
+
+    /** Redis returns a set of up to this many integers in ascending order. */
+    private static final int SORTED_INTEGERS_MAX = 512;
 
     /** Wraps a key that is a set or absent. */
     public SetValue(Item item) {
@@ -34,6 +40,23 @@ public final class SetValue extends MemberTable {
 
     void addAbsent(byte[] member) {
         insert(member, Bytes.EMPTY);
+    }
+
+    /** Visits all members, and those of a small set of integers in ascending order. */
+    void forEachInRedisOrder(Consumer<byte[]> visitor) {
+        var integers = new ArrayList<byte[]>();
+        if (!item.isInline() && size() <= SORTED_INTEGERS_MAX) {
+            forEachWhile(
+                    entry -> Numbers.isInteger(entry.member()) && integers.add(entry.member()));
+        }
+        if (integers.size() < size()) {
+            forEach(entry -> visitor.accept(entry.member()));
+            return;
+        }
+        integers.sort(
+                Comparator.comparingLong(
+                        each -> Numbers.parseInteger(each, Numbers.NOT_AN_INTEGER)));
+        integers.forEach(visitor);
     }
 
     /** Removes and returns a random member. The set must have one. */

@@ -7,12 +7,25 @@ import dev.logkv.server.type.Transcript;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The replies, errors and events of the commands on hashes. */
 class HashCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
+
+    @Test
+    void hash_of128FieldsOfUpTo64Bytes_keepsInsertionOrder() {
+        List<String> fields = IntStream.range(0, 128).mapToObj(i -> "f".repeat(61) + i).toList();
+        fields.forEach(field -> server.run("HSET cart " + field + " 1"));
+        server.run("HSET cart " + fields.get(7) + " " + "v".repeat(64));
+        assertThat(server.client().list("HKEYS", "cart")).isEqualTo(fields);
+
+        server.run("HSET cart " + fields.get(7) + " " + "v".repeat(65));
+        server.expect("OBJECT ENCODING cart", "hashtable");
+        assertThat(server.client().list("HKEYS", "cart")).hasSameElementsAs(fields);
+    }
 
     @Test
     void commands_onASmallHash_keepInsertionOrder() {

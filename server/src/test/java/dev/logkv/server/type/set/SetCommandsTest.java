@@ -4,12 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.Transcript;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The replies, errors and events of the commands on sets. */
 class SetCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
+
+    @Test
+    void smembers_ofUpTo512Integers_sortsThem() {
+        List<String> ids = IntStream.range(-12, 500).mapToObj(i -> "" + i * 1001).toList();
+        server.run("SADD s " + String.join(" ", ids.reversed()));
+        assertThat(server.client().list("SMEMBERS", "s")).isEqualTo(ids);
+
+        server.run("SREM s 0");
+        server.run("SADD s text");
+        assertThat(server.client().list("SMEMBERS", "s")).hasSize(512).contains("text", "1001");
+    }
 
     @Test
     void commands_onSmallSets_sortIntegersAndKeepOtherOrder() {
