@@ -21,7 +21,7 @@ public final class Client implements Transport.Receiver {
     /** A client may be held up once it has left this much output unread. */
     private static final long BACKLOG_BYTES = 256 << 10;
 
-    /** The most unread output before the reads of a turn are deferred. */
+    /** The reads of a turn are deferred once this much output is unread. */
     private static final long BUFFERED_BYTES_MAX = 2 << 20;
 
     private final long id;

@@ -57,9 +57,7 @@ public final class ClientInput {
             throw aheadError;
         }
         Parsed request = parseNext(isAuthenticated);
-        if (request == null) {
-            turn.endEarly();
-        } else {
+        if (request != null) {
             countTaken(request);
         }
         return request;
@@ -97,6 +95,7 @@ public final class ClientInput {
     private @Nullable Parsed parseNext(boolean isAuthenticated) throws ProtocolException {
         byte[][] request = parser.next(isAuthenticated);
         if (request == null) {
+            turn.endBy(parsedBytes);
             return null;
         }
         if (parser.queuedChunks() >= chunksSinceStamp) {

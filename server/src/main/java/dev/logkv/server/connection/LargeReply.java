@@ -37,7 +37,7 @@ public final class LargeReply {
     /** The pieces that may be on their way to the event loop. */
     private static final int PIECES_AHEAD = 2;
 
-    /** The thread's buffers and those pieces. It exceeds a backlog, so the next request waits. */
+    /** The thread's buffers and those pieces. It exceeds a backlog, so the next turn waits. */
     static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
 
     private final byte[] bytes;
@@ -74,6 +74,8 @@ public final class LargeReply {
     Runnable start(Client client, Clients clients, Executor loop, InstantSource clock) {
         isStarted = true;
         checkedMillis = clients.millis();
+        waitingPieces = room.drainPermits(); // earlier replies may still fill the transport
+        resume(client.output().unsentBytes());
         var producer = new Producer(client, clients, loop, clock);
         return Shortage.guard(producer::run, producer::fail);
     }

@@ -78,8 +78,8 @@ public final class TurnBounds {
         }
     }
 
-    /** Ends the turn, because its next request has not arrived completely. */
-    void endEarly() {
-        end = takenTo;
+    /** Ends the turn no later than at a position, after which there is no complete request. */
+    void endBy(long position) {
+        end = Math.min(end, position);
     }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes a read with a large reply out of its round. The read keeps the round's view of the data: a
  * snapshot, a copy of the pending writes, the time and its random choices. Its {@link LargeReply}
- * runs it again after the commit. The same lets a turn end before its client has read the replies.
+ * runs it again after the commit. Smaller reads are deferred too once a client in the middle of a
+ * turn has much unread output, so that the turn can finish.
  */
 final class DeferredReads {
     /** A larger reply is deferred. So much of its work is done twice, and delays other clients. */

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Looks up the keys of a round's next requests together, before they run: first the keys' entries,
  * and then the {@link Members} that the requests name. The waits for memory thus overlap, and each
  * request takes its results to its handler, as {@link ResolvedKeys}. A request whose data is on
- * disk parks without running. So does the first request of its turn, because a client that parks in
- * the middle of a turn makes all others wait.
+ * disk parks without running. The first request of a turn also parks if a later one's data is on
+ * disk, because a client that parks in the middle of a turn makes all others wait.
  *
  * <p>A handler uses a result only in the database or collection for which it was planned, and below
  * the pending writes. A wrong guess thus costs time but changes no reply.

@@ -92,7 +92,8 @@ final class Parking {
     }
 
     /**
-     * Returns whether a request may park for the later ones of its turn, and still for itself.
+     * Returns whether a request may park to load the data of later ones. One park is reserved for
+     * its own data.
      *
      * @param request null if it has not been admitted yet
      */

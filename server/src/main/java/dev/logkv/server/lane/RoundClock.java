@@ -48,7 +48,10 @@ final class RoundClock {
         return micros / 1000;
     }
 
-    /** Implements {@link Execution#uniqueMicros}. The round's later requests are not earlier. */
+    /**
+     * Implements {@link Execution#uniqueMicros}. It also advances the time of the round's later
+     * requests.
+     */
     long uniqueMicros() {
         read(System.nanoTime());
         return clock.makeUnique(micros);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * run only the holder until its turn is over.
  */
 final class Turns {
-    // A round ends after the command that reaches this number, its size or its time limit.
+    // A round begins no turn that would probably exceed this number of commands.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
     // A round with few commands may take longer, so that slow ones share a commit.
@@ -62,11 +62,14 @@ final class Turns {
 
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
-    /** The client whose interrupted turn comes first, or null. The lane pins it once more. */
+    /**
+     * The client whose interrupted turn comes first, or null. An extra pin keeps it in this lane.
+     */
     private @Nullable Client holder;
 
     private int holderReaderTicks;
     private boolean hadLongTurn;
+    private int lastTurnCommands;
     private int roundCommands;
     private int offloadCommands;
     private long roundStartNanos;
@@ -164,6 +167,7 @@ final class Turns {
     boolean run(long startNanos) {
         roundStartNanos = startNanos;
         roundCommands = 0;
+        lastTurnCommands = 0;
         hasOffloaded = false;
         if (hadLongTurn || holder != null) {
             hadLongTurn = false;
@@ -220,7 +224,7 @@ final class Turns {
     }
 
     private void runReady() {
-        while (!isStopped && hasNextTurn() && hasRoom()) {
+        while (!isStopped && hasNextTurn() && hasRoomForTurn()) {
             if (holder != null && !holder.equals(ready.peek()) && ready.remove(holder)) {
                 ready.addFirst(holder);
             }
@@ -268,7 +272,10 @@ final class Turns {
             jobs.remove().run();
         }
         // After a stop, an element that is popped might not reach its client any more.
-        while (blocked.mayResume() && hasRoom() && !isStopped) {
+        while (blocked.mayResume()
+                && roundCommands < ROUND_COMMANDS_MAX
+                && hasRoom()
+                && !isStopped) {
             BlockedClients.Resumption next = blocked.next();
             if (next != null) {
                 resume(next);
@@ -302,7 +309,8 @@ final class Turns {
         int requestsLeft = client.isMidTurn() ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
         try {
             if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
-                // In the middle of its turn, it would make the readers wait for the stall too.
+                // The writer waits before its turn begins, because a holder would block the
+                // readers.
                 work.pause().holdForStall(client);
                 return;
             }
@@ -316,7 +324,8 @@ final class Turns {
                     && client.isRunning()
                     && !input.hasPending()
                     && hasRoom());
-            hadLongTurn |= roundCommands - earlierCommands >= LONG_TURN_COMMANDS;
+            lastTurnCommands = roundCommands - earlierCommands;
+            hadLongTurn |= lastTurnCommands >= LONG_TURN_COMMANDS;
             if (client.isWaiting() && !client.isBlocked()) {
                 client.keepQueuedTime(queuedNanos);
                 earlierCommands += client.isParked() ? 1 : 0; // its retry counts instead
@@ -347,7 +356,10 @@ final class Turns {
         }
     }
 
-    /** A follower's data changes between its rounds anyway. */
+    /**
+     * Marks a turn as begun, unless it has yielded, or the lane is a follower, whose data changes
+     * between rounds anyway.
+     */
     private void markMidTurn(Client client) {
         client.setMidTurn(!lane.isFollower() && !client.input().turn().hasYielded());
     }
@@ -360,7 +372,7 @@ final class Turns {
                         ? client.awaitsStore() || client.awaitsReaders()
                         : input.hasPending()
                                 ? input.hasPendingFor(lane)
-                                : input.turn().bytesLeft() > 0;
+                                : input.turn().bytesLeft() > 0 && !input.isDrained();
         if (client.isMidTurn() && continues && !client.hasEnded() && !isStopped) {
             if (holder == null) {
                 holder = client;
@@ -419,11 +431,24 @@ final class Turns {
                 && !run.command().has(Flag.BEGINS_TRANSACTION);
     }
 
+    /**
+     * Returns whether the round has room for a whole turn. Its limits are lower than those of
+     * {@link #hasRoom}, so that few rounds end in the middle of a turn.
+     */
+    private boolean hasRoomForTurn() {
+        return roundCommands + offloadCommands + lastTurnCommands < ROUND_COMMANDS_MAX
+                && isWithin(timer.nanos() - roundStartNanos, roundBytesMax / 4 * 3);
+    }
+
+    /** Returns whether the round has room for another request of a turn. */
     private boolean hasRoom() {
-        return roundCommands + offloadCommands < ROUND_COMMANDS_MAX
-                && hasTime(roundCommands, timer.nanos() - roundStartNanos, roundNanosMax)
-                && overlay.bytes() < roundBytesMax
+        return isWithin((timer.nanos() - roundStartNanos) / 2, roundBytesMax);
+    }
+
+    private boolean isWithin(long elapsedNanos, long bytesMax) {
+        return hasTime(roundCommands, elapsedNanos, roundNanosMax)
+                && overlay.bytes() < bytesMax
                 && !overlay.isRoundFull()
-                && outbox.bytes() < roundBytesMax;
+                && outbox.bytes() < bytesMax;
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no other client's command runs in the middle of a short pipeline. */
 @Tag("slow")
@@ -74,8 +75,22 @@ class PipelineTest {
             assertThat(other.run("INCR n")).isEqualTo(otherReply);
             assertThat(other.run("INFO stats"))
                     .contains("total_interrupted_pipelines:" + interruptions + "\r");
+            assertThat(other.run("CLIENT LIST")).doesNotContainPattern("omem=[2-9]\\d{7}");
             assertThat(slow.read(300)).containsOnly(LARGE);
             assertThat(slow.read()).isIn(":2", ":3").isNotEqualTo(otherReply);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\r\n", "*2\r\n$3\r\nGE"})
+    void pipeline_thatEndsInAnIncompleteRequest_letsOthersRun(String rest) throws IOException {
+        node.client().call("SET", "{b}large", "v".repeat(2 << 20));
+        for (String last : List.of("STRLEN", "GET")) { // the second fills its round
+            RespClient client = node.connect();
+            write(client, last + " {b}large\r\n" + rest);
+            assertThat(client.read()).doesNotStartWith("-");
+
+            node.expect("EXISTS {b}large", ":1");
         }
     }
 

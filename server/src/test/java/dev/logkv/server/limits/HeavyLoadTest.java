@@ -76,12 +76,12 @@ class HeavyLoadTest extends SmallHeapSuite {
     }
 
     @Test
-    void pipeline_repliesLargerThanTheHeap_pausesUntilTheClientReads() {
+    void pipeline_repliesLargerThanTheHeap_pausesBetweenTurnsUntilTheClientReads() {
         int replies = Effort.of(60, 400);
         RespClient slow = server.connect();
         slow.call("SET", "key", MEGABYTE);
         for (int i = 0; i < replies; i++) {
-            slow.send("GET", "key").send("INCR", "progress");
+            slow.send("GET", "key").send("INCR", "progress").send("EXISTS", "k".repeat(400));
         }
         slow.flush();
         RespClient other = server.connect();
@@ -92,7 +92,7 @@ class HeavyLoadTest extends SmallHeapSuite {
         assertThat(Integer.parseInt(other.run("GET progress"))).isLessThan(replies);
         for (int i = 1; i <= replies; i++) {
             assertThat(slow.read().length()).isEqualTo(MEGABYTE.length());
-            assertThat(slow.read()).isEqualTo(":" + i);
+            assertThat(slow.read(2)).containsExactly(":" + i, ":0");
         }
     }
 
