@@ -337,6 +337,16 @@ class FairnessTest {
         assertThat(deep.getFirst().output).contains(":2048\r\n:6145\r\n");
     }
 
+    @Test
+    void blockedClient_isServedWithinATurnOfManyCommands() {
+        List<Peer> blocked = connect(1, "BLPOP q 0\r\n");
+        run();
+        connect(1, "INCR n\r\n".repeat(1500) + "RPUSH q x\r\nDEL q\r\n");
+        run();
+
+        assertOutput(blocked, "*2\r\n$1\r\nq\r\n$1\r\nx\r\n");
+    }
+
     private static void assertOutput(List<Peer> some, String expected) {
         for (Peer peer : some) {
             assertThat(peer.output.toString().replace(VALUE, "VALUE"))

@@ -9,7 +9,7 @@ package dev.logkv.server.connection;
  * @param commandBytesMax each of: what one command or transaction writes, its working memory, and
  *     its reply
  * @param totalBytesMax each of: the input of all clients, and their unread output
- * @param roundNanosMax the time after which a round starts no further command
+ * @param roundNanosMax the time after which a round starts no further turn
  * @param shardThreads the threads that run commands beside the event loop
  */
 public record Limits(

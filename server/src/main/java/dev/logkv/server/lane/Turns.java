@@ -272,10 +272,7 @@ final class Turns {
             jobs.remove().run();
         }
         // After a stop, an element that is popped might not reach its client any more.
-        while (blocked.mayResume()
-                && roundCommands < ROUND_COMMANDS_MAX
-                && hasRoom()
-                && !isStopped) {
+        while (blocked.mayResume() && hasRoom() && !isStopped) {
             BlockedClients.Resumption next = blocked.next();
             if (next != null) {
                 resume(next);
@@ -440,7 +437,11 @@ final class Turns {
                 && isWithin(timer.nanos() - roundStartNanos, roundBytesMax / 4 * 3);
     }
 
-    /** Returns whether the round has room for another request of a turn. */
+    /**
+     * Returns whether the round has room for another request of a turn, which may use twice the
+     * round's time. A blocked client resumes on the same condition, so that no request overtakes
+     * it.
+     */
     private boolean hasRoom() {
         return isWithin((timer.nanos() - roundStartNanos) / 2, roundBytesMax);
     }

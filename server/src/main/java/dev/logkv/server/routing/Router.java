@@ -192,8 +192,11 @@ final class Router {
                                                         || shard.assigned()
                                                                 .contains(topology.self())))
                         .findFirst();
+        // A master answers only for its own shards, so it waits even with READONLY.
         if (leaderless.isPresent()
-                && !(client.session().isReadOnly() && command.has(Flag.READONLY))) {
+                && (!(client.session().isReadOnly() && command.has(Flag.READONLY))
+                        || topology.shards().stream()
+                                .anyMatch(shard -> topology.self().equals(shard.leader())))) {
             return awaitLeader(leaderless.get().index(), client, request);
         }
         List<Integer> covered = coveredSlots(topology, client, command);

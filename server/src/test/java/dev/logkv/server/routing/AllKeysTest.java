@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commands on all keys, with several shards. */
 @Timeout(60)
@@ -68,10 +70,12 @@ class AllKeysTest {
         node.expect("FLUSHDB", "-MOVED 0 127.0.0.1:7002");
     }
 
-    @Test
-    void commands_whileAShardHasNoLeader_waitForIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"READWRITE", "READONLY"})
+    void commands_whileAShardHasNoLeader_waitForIt(String mode) throws Exception {
         node.cluster().setLeader(1, null);
-        RespClient client = node.send("DBSIZE");
+        RespClient client = node.send(mode, "DBSIZE");
+        assertThat(client.read()).isEqualTo("+OK");
         while (!node.run("INFO clients").contains("blocked_clients:1")) {
             Thread.onSpinWait();
         }

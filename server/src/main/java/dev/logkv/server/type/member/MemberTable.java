@@ -48,7 +48,7 @@ public abstract class MemberTable {
     private static final int INLINE_MEMBERS_MAX = 128;
     private static final int INLINE_BYTES_MAX = 2 << 10;
 
-    /** Redis keeps the insertion order of a hash whose fields and values are no longer. */
+    /** Redis keeps a hash's insertion order while no field or value exceeds this size. */
     private static final int ORDERED_BYTES_MAX = 64;
 
     protected final Item item;
