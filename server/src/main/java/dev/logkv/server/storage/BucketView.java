@@ -35,6 +35,9 @@ public final class BucketView {
     /** The order of the writes is kept up for at least this many changes that no scan needs. */
     private static final int UNUSED_CHANGES_MIN = 1024;
 
+    /** With more writes than an ordinary round has, a scan drops the order of those behind it. */
+    private static final int SORTED_WRITES_MAX = 1 << 14;
+
     /** A longer value is read by its command, which may need only its start. */
     private static final int PLANNED_BYTES_MAX = 1 << 10;
 
@@ -76,6 +79,12 @@ public final class BucketView {
 
     /** The same writes in key order. Most rounds never scan, so this is built on demand. */
     private @Nullable TreeMap<byte[], Write> sorted;
+
+    /** The first key that it covers; see {@link #passTo}. */
+    private byte[] sortedStart = Bytes.EMPTY;
+
+    /** Whether a dropped part of it was needed again. */
+    private boolean keepsOrder;
 
     /** The changes to it since a scan has used it. */
     private int unusedChanges;
@@ -358,7 +367,7 @@ public final class BucketView {
                 undo -> overlay.beforeChange(new RestoreRange(this, range, bytes, undo), total));
         if (writeCount > 0) {
             Map<byte[], Write> covered =
-                    to == null ? sorted().tailMap(from) : sorted().subMap(from, to);
+                    to == null ? sorted(from).tailMap(from) : sorted(from).subMap(from, to);
             List.copyOf(covered.keySet()).forEach(key -> replace(new Cell(key), null));
         }
         overlay.afterChange();
@@ -473,9 +482,12 @@ public final class BucketView {
             sorted = null;
         }
         setPending(key, write);
-        if (sorted != null && write == null) {
+        if (sorted == null || Arrays.compareUnsigned(key.key(), sortedStart) < 0) {
+            return;
+        }
+        if (write == null) {
             sorted.remove(key.key());
-        } else if (sorted != null) {
+        } else {
             sorted.put(key.key(), write);
         }
     }
@@ -522,9 +534,26 @@ public final class BucketView {
         }
     }
 
-    NavigableMap<byte[], Write> sorted() {
+    /**
+     * Learns that a forward scan starts at a key. A script that scans and deletes never returns to
+     * the earlier keys, so it need not keep all its writes in order.
+     */
+    void passTo(byte[] key) {
+        if (writeCount > SORTED_WRITES_MAX && !keepsOrder) {
+            sorted(key).headMap(key).clear();
+            sortedStart = key;
+        }
+    }
+
+    /** Returns pending writes in key order, among which are all from a key on. */
+    NavigableMap<byte[], Write> sorted(byte[] from) {
         unusedChanges = 0;
+        if (Arrays.compareUnsigned(from, sortedStart) < 0) {
+            keepsOrder = true;
+            sorted = null;
+        }
         if (sorted == null) {
+            sortedStart = Bytes.EMPTY;
             var all = new TreeMap<byte[], Write>(Arrays::compareUnsigned);
             writes().forEach(write -> all.put(write.key(), write));
             sorted = all;

@@ -145,8 +145,8 @@ public final class Scan implements AutoCloseable {
             deadline = write.deadline();
             setPending(
                     range.isReversed()
-                            ? view.sorted().lowerEntry(key)
-                            : view.sorted().higherEntry(key));
+                            ? view.sorted(Bytes.EMPTY).lowerEntry(key)
+                            : view.sorted(key).higherEntry(key));
             if (value != null) {
                 return true;
             }
@@ -163,12 +163,14 @@ public final class Scan implements AutoCloseable {
 
     private void seek(Range rest) {
         generation = overlay.generation();
-        NavigableMap<byte[], Write> writes = view.sorted();
         if (rest.isReversed()) {
+            NavigableMap<byte[], Write> writes = view.sorted(Bytes.EMPTY);
             byte[] to = rest.to();
             setPending(to == null ? writes.lastEntry() : writes.lowerEntry(to));
         } else {
-            setPending(writes.ceilingEntry(DeletedRanges.startOf(rest)));
+            byte[] start = DeletedRanges.startOf(rest);
+            view.passTo(start);
+            setPending(view.sorted(start).ceilingEntry(start));
         }
         Range deleted = view.deletedStartOf(rest);
         cursor = view.scanStored(deleted == null ? rest : beyond(deleted));

@@ -69,6 +69,28 @@ class OverlayTest {
     }
 
     @Test
+    void scan_thatReturnsToWritesWhichALongScanHasPassed_seesThem() {
+        var large = new Overlay(store, Long.MAX_VALUE);
+        BucketView view = large.bucket("b");
+        large.begin();
+        for (long i = 0; i < 20_000; i++) {
+            view.scan(Range.from(Bytes.ofLong(i))).close();
+            view.put(Bytes.ofLong(i / 2 * 2 + 1), Bytes.EMPTY);
+            view.put(Bytes.ofLong(i / 2 * 2), Bytes.EMPTY);
+        }
+        view.deleteRange(Range.to(Bytes.ofLong(5)));
+
+        try (Scan scan = view.scan(Range.all())) {
+            for (long i = 5; i < 20_000; i++) {
+                assertThat(scan.next()).isTrue();
+                assertThat(scan.key()).isEqualTo(Bytes.ofLong(i));
+            }
+            assertThat(scan.next()).isFalse();
+        }
+        large.discardViews();
+    }
+
+    @Test
     void deleteFirst_amongPushesAndRollbacks_matchesTheModel() {
         var random = new Random(60);
         int rangeTombstones = 0;
