@@ -28,6 +28,7 @@ final class Api {
     static final MemorySegment ERROR = Native.lua("lua_error");
     static final MemorySegment GC = Native.lua("lua_gc");
     static final MemorySegment GETALLOCF = Native.lua("lua_getallocf");
+    static final MemorySegment GETHOOKMASK = Native.lua("lua_gethookmask");
     static final MemorySegment GETINFO = Native.lua("lua_getinfo");
     static final MemorySegment GETMETATABLE = Native.lua("lua_getmetatable");
     static final MemorySegment GETSTACK = Native.lua("lua_getstack");

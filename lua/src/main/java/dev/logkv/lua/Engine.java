@@ -46,7 +46,7 @@ final class Engine implements AutoCloseable {
         requireOpen();
         long locale = Native.call(USE_LOCALE, C_LOCALE);
         try {
-            guard.start();
+            guard.startCompiling(false);
             if (!machine.load(lua, MemorySegment.ofArray(source), "@user_script")) {
                 throw new ScriptException(
                         "ERR Error compiling script (new function): "
@@ -62,7 +62,7 @@ final class Engine implements AutoCloseable {
         requireOpen();
         long locale = Native.call(USE_LOCALE, C_LOCALE);
         try {
-            guard.start(true);
+            guard.startCompiling(true);
             return Objects.requireNonNull(loader).load(source, Compiled::new);
         } catch (StackOverflowError _) {
             throw Guard.outOfStack();
@@ -89,7 +89,7 @@ final class Engine implements AutoCloseable {
         try {
             lua.getElement(Api.REGISTRY, script.reference);
             int argumentCount = sandbox.enter(invocation);
-            guard.start();
+            guard.start(invocation);
             int status = machine.tryCallLocating(lua, argumentCount, 1);
             ReplyEncoder reply =
                     new ReplyEncoder(lua, limits, invocation.isResp3(), sandbox.usesResp3());

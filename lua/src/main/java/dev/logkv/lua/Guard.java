@@ -8,6 +8,8 @@ import dev.logkv.server.spi.Shortage;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * script cannot make another step. A watchdog thread does that at the deadline, which Lua allows:
  * {@code lua_sethook} is made for signal handlers. It repeats it until the run ends, because the
  * script's thread may overwrite the hook at the same time.
+ *
+ * <p>Before the deadline, the watchdog regularly <i>interrupts</i> a long run: the next {@link
+ * #check} calls {@link Interpreter.Invocation#whileRunning}. A hook brings Lua code to that check.
  *
  * <p>Lua 5.1 cannot collect garbage when an allocation fails. So a full collection is run whenever
  * half of the remaining memory has been used.
@@ -32,7 +37,12 @@ final class Guard implements AutoCloseable {
     /** The most registers that a Lua function can have. */
     private static final int REGISTERS_MAX = 250;
 
+    // How often the watchdog looks during a run, and at least between runs.
     private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long WATCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /** The highest time limit for compiling and for loading a library, which no client can kill. */
+    private static final long COMPILE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** Far beyond any real limit, and safe to add to. */
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
@@ -43,14 +53,18 @@ final class Guard implements AutoCloseable {
     private final long memoryBytes;
     private final MemorySegment defaultAllocator;
     private final long limitedAllocator;
-    private final long collectingHook;
+    private final long stepHook;
     private final Thread watchdog;
 
     private volatile @Nullable Throwable failure;
 
+    /** How long the run had lasted at an interruption that is pending; otherwise 0. */
+    private volatile long interruptedNanos;
+
     // Written under this object's lock, by the script's thread.
     private long running; // the Lua thread that executes, or 0 between runs
-    private long deadline;
+    private long startNanos;
+    private Interpreter.@Nullable Invocation invocation; // null unless a script runs
     private boolean isLoading;
 
     /** The heap's smallest size between runs since the last full collection. */
@@ -67,28 +81,30 @@ final class Guard implements AutoCloseable {
         memoryBytes = Math.min(limits.memoryBytes(), UNLIMITED);
         defaultAllocator = MemorySegment.ofAddress(Native.call(Api.GETALLOCF, main, 0));
         limitedAllocator = Native.callback(MethodHandles.lookup(), this, "allocate", 4, arena);
-        collectingHook = Native.callback(MethodHandles.lookup(), this, "onCollect", 1, arena);
-        Runnable timeOut = Shortage.guard(() -> abort(outOfTime()), this::abort);
+        stepHook = Native.callback(MethodHandles.lookup(), this, "onStep", 1, arena);
+        Runnable inspect = Shortage.guard(this::inspect, this::abort);
         watchdog =
                 Thread.ofPlatform()
                         .name("logkv-script-watchdog")
                         .daemon()
-                        .start(() -> watch(timeOut));
+                        .start(() -> watch(inspect));
     }
 
-    /** Starts a run, or a compilation. */
-    void start() {
-        start(false);
-    }
-
-    /** Starts a run, which may be that of a library's own code. */
-    synchronized void start(boolean loads) {
+    /** Starts a compilation, which for a library includes the run of its own code. */
+    synchronized void startCompiling(boolean loads) {
+        start(null);
         isLoading = loads;
+    }
+
+    /** Starts a run. */
+    synchronized void start(Interpreter.@Nullable Invocation started) {
+        invocation = started;
+        isLoading = false;
         long startBytes = usedBytes();
         settledBytes = Math.min(settledBytes, startBytes);
         ceilingBytes = startBytes + memoryBytes;
         collectAtBytes = startBytes + memoryBytes / 2;
-        deadline = System.nanoTime() + timeNanos;
+        startNanos = System.nanoTime();
         running = main;
     }
 
@@ -97,11 +113,13 @@ final class Guard implements AutoCloseable {
         boolean aborted;
         synchronized (this) {
             running = 0;
+            invocation = null;
+            interruptedNanos = 0;
             boolean isRoutine = failure instanceof CacheMiss || failure instanceof Postponed;
             aborted = failure != null && !isRoutine;
             failure = null;
+            clearHook(main);
         }
-        clearHook(main);
         ceilingBytes = UNLIMITED;
         collectAtBytes = UNLIMITED;
         // Garbage that stays raises the ceiling of the next run. A large heap is collected less
@@ -137,11 +155,18 @@ final class Guard implements AutoCloseable {
         Native.call(Api.SETHOOK, running, Api.ERROR.address(), always, 1);
     }
 
-    /** Throws the failure of an aborted run. Long loops in Java call this. */
+    /**
+     * Throws the failure of an aborted run, and handles an interruption. Long loops in Java call
+     * this.
+     */
     void check() {
         Throwable cause = failure;
         if (cause != null) {
             throw Native.unchecked(cause);
+        }
+        if (interruptedNanos != 0) {
+            Objects.requireNonNull(invocation).whileRunning(Duration.ofNanos(interruptedNanos));
+            interruptedNanos = 0;
         }
     }
 
@@ -207,7 +232,12 @@ final class Guard implements AutoCloseable {
         collectAtBytes = Math.min(live + step, ceilingBytes);
     }
 
-    static void clearHook(long thread) {
+    /** Makes Lua raise the value on top of the stack when the current Java function returns. */
+    synchronized void raiseOnReturn(long thread) {
+        Native.call(Api.SETHOOK, thread, Api.ERROR.address(), Api.ON_RETURN, 0);
+    }
+
+    synchronized void clearHook(long thread) {
         Native.call(Api.SETHOOK, thread, 0, 0, 0);
     }
 
@@ -225,7 +255,7 @@ final class Guard implements AutoCloseable {
                 if (total > ceilingBytes) {
                     throw outOfMemory();
                 } else if (total > collectAtBytes) {
-                    Native.call(Api.SETHOOK, running, collectingHook, Api.ON_COUNT, 1);
+                    Native.call(Api.SETHOOK, running, stepHook, Api.ON_COUNT, 1);
                 }
             }
             return Native.call(defaultAllocator, context, block, oldBytes, newBytes);
@@ -235,15 +265,21 @@ final class Guard implements AutoCloseable {
         }
     }
 
-    /** A {@code lua_Hook} that collects garbage between two instructions. */
-    long onCollect(long thread) {
+    /**
+     * A {@code lua_Hook} that collects garbage if that is due, and checks the run, between two
+     * instructions.
+     */
+    long onStep(long thread) {
         try {
             enterJava();
             clearHook(thread);
-            // During a hook, Lua cuts the function's frame to 20 slots above the last value. The
-            // collector would then shrink the stack below the function's registers.
-            Native.call(Api.CHECKSTACK, thread, REGISTERS_MAX);
-            collect();
+            if (usedBytes() > collectAtBytes) {
+                // During a hook, Lua cuts the function's frame to 20 slots above the last value.
+                // The
+                // collector would then shrink the stack below the function's registers.
+                Native.call(Api.CHECKSTACK, thread, REGISTERS_MAX);
+                collect();
+            }
             check();
         } catch (Throwable e) {
             abort(e);
@@ -262,22 +298,45 @@ final class Guard implements AutoCloseable {
     }
 
     private ScriptException outOfTime() {
-        String limit = "time limit of " + limits.time().toMillis() + " ms (--script-time)";
+        String limit =
+                "time limit of "
+                        + TimeUnit.NANOSECONDS.toMillis(limitNanos())
+                        + " ms (--script-time)";
         return isLoading
                 ? new ScriptException(
                         "ERR FUNCTION LOAD timeout: the library exceeded the " + limit)
                 : exceeded(limit);
     }
 
-    private synchronized void watch(Runnable timeOut) {
+    private long limitNanos() {
+        return invocation == null ? Math.min(timeNanos, COMPILE_NANOS_MAX) : timeNanos;
+    }
+
+    /** Aborts or interrupts the current run if that is due. The caller holds the lock. */
+    private void inspect() {
+        long elapsed = System.nanoTime() - startNanos;
+        if (elapsed >= limitNanos()) {
+            abort(outOfTime());
+        } else if (elapsed >= WATCH_NANOS_MIN && invocation != null) {
+            interruptedNanos = elapsed;
+            // Any other hook either raises an error, which must not be lost, or checks too.
+            if ((int) Native.call(Api.GETHOOKMASK, running) == 0) {
+                Native.call(Api.SETHOOK, running, stepHook, Api.ON_COUNT, 1);
+            }
+        }
+    }
+
+    private synchronized void watch(Runnable inspect) {
+        // A run that starts during a wait has its deadline after the end of the wait.
+        long waitMax = Math.clamp(timeNanos, WATCH_NANOS_MIN, WATCH_NANOS_MAX);
+        long wait = WATCH_NANOS_MIN;
         try {
             while (true) {
-                // A run that starts during the wait has its deadline after the end of the wait.
-                long left = running == 0 ? timeNanos : deadline - System.nanoTime();
-                if (running != 0 && left <= 0) {
-                    timeOut.run();
+                if (running != 0) {
+                    inspect.run();
                 }
-                TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, WATCH_NANOS_MIN));
+                wait = running != 0 ? WATCH_NANOS_MIN : Math.min(2 * wait, waitMax);
+                TimeUnit.NANOSECONDS.timedWait(this, wait);
             }
         } catch (InterruptedException _) {
             // closed

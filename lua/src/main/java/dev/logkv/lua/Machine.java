@@ -182,7 +182,7 @@ final class Machine implements AutoCloseable {
             nesting--;
         }
         if (status != Api.OK) {
-            Guard.clearHook(lua.state());
+            guard.clearHook(lua.state());
             isRethrowing = false;
         }
         guard.check();
@@ -215,7 +215,7 @@ final class Machine implements AutoCloseable {
                 Native.call(Api.L_WHERE, lua.state(), 1);
                 lua.push(lua.toText(1) + message);
             }
-            Native.call(Api.SETHOOK, lua.state(), Api.ERROR.address(), Api.ON_RETURN, 0);
+            guard.raiseOnReturn(lua.state());
             return 1;
         }
     }

@@ -171,8 +171,11 @@ final class Commands {
         StreamCommands.declare(table, nodeLimits);
 
         TransactionCommands.declare(table);
-        ScriptCommands.declare(table, server.map(s -> new ScriptCommands(s.scripts())));
-        FunctionCommands.declare(table, server.map(s -> new FunctionCommands(s.functions())));
+        ScriptCommands.declare(
+                table, server.map(s -> new ScriptCommands(s.scripts(), s.node().busyScripts())));
+        FunctionCommands.declare(
+                table,
+                server.map(s -> new FunctionCommands(s.functions(), s.node().busyScripts())));
         PubSubCommands.declare(table, node.map(n -> new PubSubCommands(n.pubSub())));
         BucketCommands.declare(table);
     }
@@ -184,6 +187,7 @@ final class Commands {
                         node.statistics(),
                         node.clients(),
                         node.slowLog(),
+                        node.busyScripts(),
                         node.tracking().table(),
                         node.pubSub(),
                         node.staleReads(),

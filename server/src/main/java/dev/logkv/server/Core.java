@@ -66,6 +66,7 @@ final class Core {
                                 interpreters,
                                 new ScriptRules(
                                         commands, node.cluster(), node.statistics().unsupported()),
+                                node.busyScripts(),
                                 node.statistics(),
                                 node.failures(),
                                 node.limits());

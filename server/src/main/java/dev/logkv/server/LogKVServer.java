@@ -116,6 +116,7 @@ public final class LogKVServer implements AutoCloseable {
                             options.newDiskBound(),
                             options.get(Option.CLOCK),
                             options.users());
+            node.busyScripts().setPoller(loop::runNested);
             node.clients().setKeepAliveSeconds(options.get(Option.KEEP_ALIVE_SECONDS));
             node.pubSub().setNotifications(options.get(Option.NOTIFICATIONS));
             node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));
@@ -495,8 +496,9 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Stops gracefully: accepts no more connections or requests, sends the replies to all commands
      * that have run, and fsyncs the store. Clients get two seconds to read the replies; blocked
-     * ones are disconnected. A manual compaction is cancelled. A node of a cluster first hands its
-     * shards over to other nodes. Closing a closed server has no effect.
+     * ones are disconnected. A manual compaction is cancelled, and a long script is undone. A node
+     * of a cluster first hands its shards over to other nodes. Closing a closed server has no
+     * effect.
      */
     @Override
     public synchronized void close() {
@@ -528,6 +530,7 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     private void stopServing() {
+        core.node().busyScripts().stop();
         Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
         if (!loop.isShuttingDown()) {
             try {

@@ -65,6 +65,8 @@ public enum Flag {
     /** It is allowed on a RESP2 connection that has subscriptions. */
     WHILE_SUBSCRIBED,
 
+    /** It is allowed while a script is busy, and then runs in a lane that cannot write. */
+    WHILE_BUSY,
     /** It is refused unless scripts are enabled. */
     NEEDS_SCRIPTS,
     /** It runs a script, whose calls are checked one by one. */

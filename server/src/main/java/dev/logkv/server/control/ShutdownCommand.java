@@ -29,7 +29,7 @@ public final class ShutdownCommand {
         table.group(Group.SERVER)
                 .node("shutdown", -1, "[NOSAVE | SAVE] [NOW] [FORCE] [ABORT]")
                 .noKeys()
-                .admin(Flag.NETWORK_ONLY)
+                .admin(Flag.NETWORK_ONLY, Flag.WHILE_BUSY)
                 .runs(self, ShutdownCommand::run);
     }
 

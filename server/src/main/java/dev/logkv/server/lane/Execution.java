@@ -127,6 +127,11 @@ public final class Execution implements ClientCaller {
         }
     }
 
+    /** Runs other tasks of the event loop now. They must not use the lane's data. */
+    public void interrupt(Runnable tasks) {
+        work.lane().interrupt(tasks);
+    }
+
     @Override
     public int nextScanSlot() {
         return request.nextScanSlot();

@@ -43,7 +43,10 @@ public final class Lane implements Scheduler {
     /** Whether a round has run, and its replies have not been sent. */
     private boolean committing;
 
-    /** Whether a shard thread has the keyspace, the dispatcher and the reply buffer. */
+    /**
+     * Whether a shard thread or an interrupted command has the keyspace, the dispatcher and the
+     * reply buffer.
+     */
     private boolean isOffloaded;
 
     /** Whether it runs and commits nothing any more. */
@@ -180,6 +183,17 @@ public final class Lane implements Scheduler {
         }
     }
 
+    @Override
+    public void interrupt(Runnable tasks) {
+        isOffloaded = true;
+        try {
+            turns.routeAgain();
+            CacheOnly.suspend(tasks);
+        } finally {
+            isOffloaded = false;
+        }
+    }
+
     /** Stops reading the store. The backend must be a follower from now on. */
     public void detach() {
         work.keyspace().overlay().detach();
@@ -287,12 +301,7 @@ public final class Lane implements Scheduler {
         } catch (RuntimeException | Error e) {
             closeClients(e);
         } finally {
-            if (!isAbandoned) {
-                commitRound();
-                while (!afterOffload.isEmpty()) {
-                    afterOffload.remove().run();
-                }
-            }
+            commitRound();
         }
     }
 
@@ -306,6 +315,9 @@ public final class Lane implements Scheduler {
             afterCommit(Outcome.failureOf(commit));
         } else {
             Outcome.await(commit, work.loop(), this::afterCommit);
+        }
+        while (!afterOffload.isEmpty()) {
+            afterOffload.remove().run();
         }
     }
 

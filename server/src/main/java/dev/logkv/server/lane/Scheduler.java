@@ -2,7 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Owner;
 
-/** A {@link Lane} as its own parts know it: they can ask for rounds, and nothing else. */
+/** A {@link Lane} as its own parts know it: they can ask for rounds, and yield the loop. */
 interface Scheduler extends Owner {
 
     void scheduleRound();
@@ -12,4 +12,10 @@ interface Scheduler extends Owner {
 
     /** Runs an action that uses the lane's state outside a round: now, or after its offload. */
     void whenOnLoop(Runnable action);
+
+    /**
+     * Runs other tasks of the event loop in the middle of a command. To them, the lane looks as
+     * during an offload.
+     */
+    void interrupt(Runnable tasks);
 }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class SupervisedLoop extends SingleThreadIoEventLoop {
     private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
 
+    /** How long {@link #runNested} starts further tasks. */
+    private static final long NESTED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final List<Consumer<OutOfMemoryError>> repairs = new CopyOnWriteArrayList<>();
     private final List<Periodic> periodics = new CopyOnWriteArrayList<>();
     private final Consumer<Runnable> enqueue = super::addTask;
@@ -39,6 +42,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     // Confined to the loop.
     private @Nullable OutOfMemoryError repairing;
     private @Nullable Runnable polled;
+    private boolean isNested;
 
     SupervisedLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory handlers) {
         super(parent, threads, handlers);
@@ -56,6 +60,26 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     /** Returns the failure for which the repairs are running, or null. Only for the loop. */
     public @Nullable OutOfMemoryError repairing() {
         return repairing;
+    }
+
+    /**
+     * Polls the sockets and runs the due tasks, from within a long task of the loop.
+     *
+     * @throws OutOfMemoryError if a repair is due, for which the calling task must end
+     */
+    public void runNested() {
+        isNested = true;
+        try {
+            execute(() -> {}); // so that the poll does not wait
+            runIo();
+            runAllTasks(NESTED_NANOS_MAX);
+        } finally {
+            isNested = false;
+        }
+        OutOfMemoryError cause = damage;
+        if (cause != null) {
+            throw cause;
+        }
     }
 
     /** Has the repairs run before the next task. Any thread may call this; it does not allocate. */
@@ -135,7 +159,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     /** Netty would only log a task's failure. One wrapper serves all tasks, to save allocations. */
     @Override
     protected @Nullable Runnable pollTask() {
-        polled = super.pollTask();
+        polled = isNested && damage != null ? null : super.pollTask();
         return polled == null ? null : runPolled;
     }
 
@@ -182,7 +206,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     }
 
     private void repairIfDamaged() {
-        for (OutOfMemoryError cause = damage; cause != null; cause = damage) {
+        for (OutOfMemoryError cause = damage; cause != null && !isNested; cause = damage) {
             damage = null;
             repairing = cause;
             try {

@@ -33,6 +33,7 @@ public record Node(
         PubSub pubSub,
         Tracking tracking,
         Acl acl,
+        BusyScripts busyScripts,
         Pause pause,
         StaleReads staleReads,
         Ticker ticker) {
@@ -69,6 +70,7 @@ public record Node(
                 pubSub,
                 tracking,
                 new Acl(users, clients, pubSub, clock, loop),
+                new BusyScripts(),
                 new Pause(loop),
                 new StaleReads(),
                 new Ticker(loop));

@@ -141,7 +141,8 @@ public final class Admission implements Intake {
             return current == null ? new Pending(held.request(), home()) : held;
         }
         // A request on several shards was checked once for all, so that it is not refused halfway.
-        if (run.user() != client.session().user() && run.gather() == null) {
+        if ((run.user() != client.session().user() && run.gather() == null)
+                || lanes.busyError() != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
         }
         // Outside a lane, the request has waited for a commit, during which leaders may have
@@ -177,6 +178,10 @@ public final class Admission implements Intake {
     }
 
     private void checkAvailable(Client client, Command command) {
+        String busy = lanes.busyError();
+        if (busy != null && !command.has(Flag.WHILE_BUSY)) {
+            throw new CommandException(busy);
+        }
         if (command.has(Flag.NETWORK_ONLY) && client.transport().isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }
@@ -207,9 +212,12 @@ public final class Admission implements Intake {
                 throw new CommandException(LOADING);
             }
             if (transaction == null || command.has(Flag.NOT_QUEUED)) {
+                if (lanes.busyError() != null) {
+                    return new Pending(request, home());
+                }
                 return router == null
                         ? new Pending(request, lanes.standalone(client, command))
-                        : router.route(client, request, current);
+                        : router.route(client, request, lanes.standsIn(current) ? null : current);
             }
             if (router != null) {
                 router.checkQueued(client, request);
@@ -217,11 +225,6 @@ public final class Admission implements Intake {
             transaction.add(command, request.arguments(), transactionBytesMax);
             return new Pending(QUEUED, current == null ? home() : current);
         } catch (CommandException e) {
-            // Only a pipeline continues without knowing that its keys are not watched. Any other
-            // connection may return to a pool, whose next user does not expect an abort.
-            if (command.has(Flag.WATCHES) && client.input().queuedBytes() > 0) {
-                client.session().watched().markDirty();
-            }
             return refuse(client, command, e.reply(), current);
         }
     }
@@ -233,6 +236,11 @@ public final class Admission implements Intake {
         session.setLastCommand(command);
         if (command != null) {
             statistics.add(command, CommandCounter.REJECTED_CALLS, 1);
+        }
+        // Only a pipeline continues without knowing that its keys are not watched. Any other
+        // connection may return to a pool, whose next user does not expect an abort.
+        if (command != null && command.has(Flag.WATCHES) && client.input().queuedBytes() > 0) {
+            session.watched().markDirty();
         }
         if (command != null && command.has(Flag.RUNS_TRANSACTION)) {
             session.endTransaction();

@@ -7,6 +7,7 @@ import dev.logkv.server.command.Route;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Clients;
+import dev.logkv.server.connection.Owner;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.EarlierState;
@@ -243,15 +244,28 @@ public final class Lanes {
                 : home;
     }
 
-    /** Returns the home lane, or the one that serves reads while a large command occupies it. */
+    /**
+     * Returns the home lane, or the one that serves reads while a large command or a busy script
+     * occupies it.
+     */
     Lane withoutWaiting() {
-        if (home.earlierState() == null || stopping) {
+        if ((home.earlierState() == null && busyError() == null) || stopping) {
             return home;
         }
         if (readers == null) {
             readers = factory.create(new EarlierState(home, homeBackend.store()), home, _ -> {});
         }
         return readers;
+    }
+
+    /** See {@link dev.logkv.server.node.BusyScripts#error}. */
+    @Nullable String busyError() {
+        return node.busyScripts().error();
+    }
+
+    /** Returns whether a lane is the one that stands in for the occupied home lane. */
+    boolean standsIn(@Nullable Owner lane) {
+        return readers != null && readers.equals(lane);
     }
 
     /** Returns a router over these lanes, or null for a standalone server. */

@@ -4,6 +4,7 @@ import static dev.logkv.server.command.Flag.CALLS_FUNCTION;
 import static dev.logkv.server.command.Flag.NEEDS_SCRIPTS;
 import static dev.logkv.server.command.Flag.ON_LIBRARIES;
 import static dev.logkv.server.command.Flag.RUNS_SCRIPT;
+import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Route.EVERY_SHARD;
 
 import dev.logkv.server.command.Call;
@@ -14,6 +15,7 @@ import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.node.BusyScripts;
 import dev.logkv.server.rdb.Payloads;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.resp.CommandException;
@@ -35,8 +37,10 @@ public final class FunctionCommands {
     private static final String ENGINE = "LUA";
 
     private final @Nullable Functions functions;
+    private final BusyScripts busyScripts;
 
-    public FunctionCommands(@Nullable Functions functions) {
+    public FunctionCommands(@Nullable Functions functions, BusyScripts busyScripts) {
+        this.busyScripts = busyScripts;
         this.functions = functions;
     }
 
@@ -89,9 +93,9 @@ public final class FunctionCommands {
                 .runs(FunctionCommands::dump);
         group.read("function|stats", 2, "")
                 .noKeys()
-                .ordinary()
+                .ordinary(WHILE_BUSY)
                 .routed(EVERY_SHARD)
-                .runs(FunctionCommands::stats);
+                .runs(self, FunctionCommands::stats);
     }
 
     private void run(Call call) {
@@ -231,14 +235,14 @@ public final class FunctionCommands {
     }
 
     /** No command runs beside a function, so there is never a running one to report. */
-    private static void stats(Call call) {
+    private void stats(Call call) {
         var sizes = new IntSummaryStatistics();
         new StoredLibraries(call.keyspace())
                 .forEach(library -> sizes.accept(library.functions().size()));
         ReplyBuffer reply = call.reply();
         reply.map(2);
         reply.bulk("running_script");
-        reply.nil();
+        busyScripts.describeFunction(reply);
         reply.bulk("engines");
         reply.map(1);
         reply.bulk(ENGINE);

@@ -3,6 +3,7 @@ package dev.logkv.server.script;
 import static dev.logkv.server.command.Flag.CACHES_SCRIPT;
 import static dev.logkv.server.command.Flag.NEEDS_SCRIPTS;
 import static dev.logkv.server.command.Flag.RUNS_SCRIPT;
+import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Permission.READ;
 import static dev.logkv.server.command.Permission.READ_WRITE;
 
@@ -12,6 +13,7 @@ import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.node.BusyScripts;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import java.util.Locale;
@@ -24,8 +26,10 @@ public final class ScriptCommands {
     static final String INPUT = " numkeys [key [key ...]] [arg [arg ...]]";
 
     private final @Nullable Scripts scripts;
+    private final BusyScripts busyScripts;
 
-    public ScriptCommands(@Nullable Scripts scripts) {
+    public ScriptCommands(@Nullable Scripts scripts, BusyScripts busyScripts) {
+        this.busyScripts = busyScripts;
         this.scripts = scripts;
     }
 
@@ -58,12 +62,15 @@ public final class ScriptCommands {
                 .ordinary()
                 .runs(self, ScriptCommands::flush);
         group.connection("script|debug", 3, "NO").noKeys().ordinary().runs(ScriptCommands::debug);
-        group.node("script|kill", 2, "").noKeys().ordinary().runs(ScriptCommands::kill);
+        group.node("script|kill", 2, "")
+                .noKeys()
+                .ordinary(WHILE_BUSY)
+                .runs(self, (commands, call) -> commands.kill(call, false));
         table.group(Group.SCRIPTING)
                 .node("function|kill", 2, "")
                 .noKeys()
-                .ordinary()
-                .runs(ScriptCommands::kill);
+                .ordinary(WHILE_BUSY)
+                .runs(self, (commands, call) -> commands.kill(call, true));
     }
 
     private void eval(Call call) {
@@ -102,9 +109,10 @@ public final class ScriptCommands {
         call.reply().ok();
     }
 
-    /** Only the time limit ends a script. */
-    private static void kill(Call call) {
-        throw new CommandException("NOTBUSY No scripts in execution right now.");
+    /** Unlike in Redis, a script that has written can be killed too, because it is undone. */
+    private void kill(Call call, boolean isFunction) {
+        busyScripts.kill(isFunction);
+        call.reply().ok();
     }
 
     private Scripts scripts() {

@@ -6,34 +6,44 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Acl;
+import dev.logkv.server.node.BusyScripts;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.spi.Interpreter;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a script: its input, and the commands that it calls inside its own. */
 final class ScriptInvocation implements Interpreter.Invocation {
 
     private final ScriptRules rules;
-
+    private final BusyScripts busyScripts;
     private final Call call;
+    private final String name;
     private final Execution execution;
     private final List<byte[]> keys;
     private final List<byte[]> arguments;
     private final boolean readOnly;
     private final ReplyBuffer replies;
 
+    /** Null while the run is short. */
+    private BusyScripts.@Nullable Run longRun;
+
     ScriptInvocation(
             ScriptRules rules,
+            BusyScripts busyScripts,
             Call call,
+            String name,
             List<byte[]> keys,
             List<byte[]> arguments,
             boolean readOnly,
             ReplyBuffer replies) {
         this.rules = rules;
-
+        this.busyScripts = busyScripts;
+        this.name = name;
         this.call = call;
         this.execution = Execution.of(call);
         this.keys = keys;
@@ -90,8 +100,19 @@ final class ScriptInvocation implements Interpreter.Invocation {
                 });
     }
 
-    /** Releases the memory of the last reply. */
+    @Override
+    public void whileRunning(Duration elapsed) {
+        if (longRun == null) {
+            longRun = busyScripts.begin(name, call);
+        }
+        longRun.check(elapsed, execution.isOffloaded() ? null : execution::interrupt);
+    }
+
+    /** Ends the run, and releases the memory of the last reply. */
     void end() {
+        if (longRun != null) {
+            longRun.end();
+        }
         replies.clear();
     }
 

@@ -7,6 +7,7 @@ import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.lane.Execution;
 import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.BusyScripts;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -47,7 +48,7 @@ public final class Scripts {
     private final Interpreter interpreter;
     private final InterpreterPool pool;
     private final ScriptRules rules;
-
+    private final BusyScripts busyScripts;
     private final Statistics statistics;
     private final Failures failures;
     private final long bytesMax;
@@ -69,11 +70,12 @@ public final class Scripts {
     public Scripts(
             IntFunction<Interpreter> factory,
             ScriptRules rules,
+            BusyScripts busyScripts,
             Statistics statistics,
             Failures failures,
             Limits limits) {
         this.rules = rules;
-
+        this.busyScripts = busyScripts;
         this.statistics = statistics;
         this.failures = failures;
         bytesMax = limits.commandBytesMax();
@@ -167,7 +169,8 @@ public final class Scripts {
 
     /**
      * Runs a script as the handler of a command, and writes its reply. As in Redis, the writes of a
-     * script that ends with an error are kept. Only a limit or a failure of the store undoes them.
+     * script that ends with an error are kept. Only a limit, a kill or a failure of the store
+     * undoes them.
      */
     public void run(Call call, String sha, List<byte[]> keys, List<byte[]> arguments) {
         Compiled compiled = find(sha);
@@ -187,7 +190,15 @@ public final class Scripts {
                     call,
                     sha,
                     loan.script(sha, code, compiled.bytes()),
-                    new ScriptInvocation(rules, call, keys, arguments, readOnly, loan.replies()));
+                    new ScriptInvocation(
+                            rules,
+                            busyScripts,
+                            call,
+                            sha,
+                            keys,
+                            arguments,
+                            readOnly,
+                            loan.replies()));
         }
     }
 
@@ -204,7 +215,8 @@ public final class Scripts {
                 call,
                 name,
                 script,
-                new ScriptInvocation(rules, call, keys, arguments, readOnly, replies));
+                new ScriptInvocation(
+                        rules, busyScripts, call, name, keys, arguments, readOnly, replies));
     }
 
     private void run(

@@ -89,6 +89,15 @@ public interface Interpreter extends AutoCloseable {
          * :0}; or an error reply, if the command or its arity is invalid.
          */
         ByteBuffer mayCall(byte[][] request);
+
+        /**
+         * Lets the server act during a long run, on the script's thread. The interpreter calls it
+         * within a second, and then every few milliseconds. It must not start a script.
+         *
+         * @param elapsed how long the script has run, which is less than its time limit
+         * @throws ScriptException to abort the script
+         */
+        default void whileRunning(Duration elapsed) {}
     }
 
     /**

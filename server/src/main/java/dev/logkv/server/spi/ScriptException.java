@@ -2,7 +2,7 @@ package dev.logkv.server.spi;
 
 import java.io.Serial;
 
-/** A script does not compile, or has exceeded a limit. It has no effects. */
+/** A script does not compile, has exceeded a limit or was killed. It has no effects. */
 public final class ScriptException extends RuntimeException {
     @Serial private static final long serialVersionUID = 1;
 

@@ -10,6 +10,7 @@ import static dev.logkv.server.command.Flag.NOT_QUEUED;
 import static dev.logkv.server.command.Flag.NO_AUTH;
 import static dev.logkv.server.command.Flag.SECRET;
 import static dev.logkv.server.command.Flag.SELECTS_DATABASE;
+import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Flag.WHILE_SUBSCRIBED;
 
 import dev.logkv.server.acl.User;
@@ -54,11 +55,11 @@ public final class ConnectionCommands {
         Rows group = table.group(Group.CONNECTION, HANDSHAKE);
         group.connection("hello", -1, "[protover [AUTH username password] [SETNAME clientname]]")
                 .noKeys()
-                .ordinary(FAST, NO_AUTH, SECRET, NETWORK_ONLY)
+                .ordinary(FAST, NO_AUTH, WHILE_BUSY, SECRET, NETWORK_ONLY)
                 .runs(self, ConnectionCommands::hello);
         group.connection("auth", -2, "[username] password")
                 .noKeys()
-                .ordinary(FAST, NO_AUTH, SECRET)
+                .ordinary(FAST, NO_AUTH, WHILE_BUSY, SECRET)
                 .runs(self, ConnectionCommands::auth);
         group.connection("select", 2, "index")
                 .noKeys()
@@ -75,12 +76,12 @@ public final class ConnectionCommands {
                 .runs(call -> call.reply().bulk(call.argument(1)));
         group.connection("reset", 1, "")
                 .noKeys()
-                .ordinary(FAST, NO_AUTH, NOT_QUEUED, WHILE_SUBSCRIBED)
+                .ordinary(FAST, NO_AUTH, WHILE_BUSY, NOT_QUEUED, WHILE_SUBSCRIBED)
                 .routed(Route.HOME_LANE)
                 .runs(self, ConnectionCommands::reset);
         group.connection("quit", -1, "")
                 .noKeys()
-                .ordinary(FAST, NO_AUTH, NOT_QUEUED, WHILE_SUBSCRIBED)
+                .ordinary(FAST, NO_AUTH, WHILE_BUSY, NOT_QUEUED, WHILE_SUBSCRIBED)
                 .runs(ConnectionCommands::quit);
     }
 

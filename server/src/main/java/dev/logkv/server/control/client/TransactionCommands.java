@@ -6,6 +6,7 @@ import static dev.logkv.server.command.Flag.NEEDS_SESSION;
 import static dev.logkv.server.command.Flag.NOT_QUEUED;
 import static dev.logkv.server.command.Flag.RUNS_TRANSACTION;
 import static dev.logkv.server.command.Flag.WATCHES;
+import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Permission.ANY;
 
 import dev.logkv.CacheMiss;
@@ -35,7 +36,7 @@ public final class TransactionCommands {
         Rows group = table.group(Group.TRANSACTIONS);
         group.connection("multi", 1, "")
                 .noKeys()
-                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, BEGINS_TRANSACTION)
+                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, BEGINS_TRANSACTION, WHILE_BUSY)
                 .routed(Route.CURRENT_LANE)
                 .runs(TransactionCommands::multi);
         group.connection("exec", 1, "")
@@ -45,7 +46,7 @@ public final class TransactionCommands {
                 .runs(TransactionCommands::exec);
         group.connection("discard", 1, "")
                 .noKeys()
-                .ordinary(FAST, NOT_QUEUED)
+                .ordinary(FAST, NOT_QUEUED, WHILE_BUSY)
                 .routed(Route.CURRENT_LANE)
                 .runs(TransactionCommands::discard);
         group.connection("watch", -2, "key [key ...]")
@@ -55,7 +56,7 @@ public final class TransactionCommands {
                 .runs(TransactionCommands::watch);
         group.connection("unwatch", 1, "")
                 .noKeys()
-                .ordinary(FAST)
+                .ordinary(FAST, WHILE_BUSY)
                 .routed(Route.CURRENT_LANE)
                 .runs(TransactionCommands::unwatch);
     }

@@ -6,6 +6,7 @@ import dev.logkv.server.connection.Limits;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.node.BusyScripts;
 import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.NotificationClasses;
 import dev.logkv.server.node.PubSub;
@@ -37,6 +38,7 @@ public final class Settings {
             Statistics statistics,
             Clients clients,
             SlowLog slowLog,
+            BusyScripts busyScripts,
             TrackingTable tracked,
             PubSub pubSub,
             StaleReads staleReads,
@@ -45,6 +47,7 @@ public final class Settings {
         return Stream.of(
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
+                        List.of(busyThreshold(busyScripts)),
                         LatencyCommands.settings(statistics),
                         List.of(evictionPolicy(deployment.diskBound()), staleReads(staleReads)),
                         fixed(deployment),
@@ -160,6 +163,16 @@ public final class Settings {
                 List.of(NOTIFICATIONS),
                 () -> pubSub.notifications().setting(),
                 text -> pubSub.setNotifications(parseNotifications(text)));
+    }
+
+    private static Setting busyThreshold(BusyScripts scripts) {
+        return Setting.integer(
+                        "busy-reply-threshold",
+                        0,
+                        Long.MAX_VALUE,
+                        scripts::thresholdMillis,
+                        scripts::setThresholdMillis)
+                .withAlias("lua-time-limit");
     }
 
     private static Setting evictionPolicy(DiskBound bound) {

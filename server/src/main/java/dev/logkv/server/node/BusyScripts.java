@@ -1,0 +1,163 @@
+package dev.logkv.server.node;
+
+import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.ScriptException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scripts that have run for longer than {@code busy-reply-threshold}, and can be killed.
+ *
+ * <p>As in Redis, a busy script on the event loop polls that loop from within its own command.
+ * During such a poll, admission refuses every command that could use data or the interpreter. A
+ * busy script on a shard thread needs no poll, and only its shard's clients wait for it.
+ */
+public final class BusyScripts {
+    private static final System.Logger LOG = System.getLogger(BusyScripts.class.getName());
+
+    /** The default threshold, and the longest run for which a server that stops waits. */
+    private static final long DEFAULT_MILLIS = 5000;
+
+    /** A run of a script that has lasted some milliseconds. Its methods are for its thread. */
+    public final class Run {
+        private final String name;
+        private final Call call;
+        private final String description;
+        private final String killCommand;
+        private volatile boolean isKilled;
+        private long millis;
+
+        private Run(String name, Call call) {
+            this.name = name;
+            this.call = call;
+            description =
+                    "script " + name + " of client " + Client.of(call).transport().remoteAddress();
+            killCommand = killCommand(call.command().has(Flag.CALLS_FUNCTION));
+        }
+
+        /**
+         * Logs the script once it is busy, and answers the other clients from then on.
+         *
+         * @param interrupter runs a poll of the event loop; null on a shard thread
+         * @throws ScriptException if the script must end
+         */
+        public void check(Duration elapsed, @Nullable Executor interrupter) {
+            millis = elapsed.toMillis();
+            long threshold = thresholdMillis;
+            if (threshold > 0 && millis >= threshold && busy.add(this)) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "%s is still running after %s ms; %s ends and undoes it"
+                                .formatted(description, millis, killCommand));
+            }
+            boolean isBusy = busy.contains(this);
+            if (isBusy && interrupter != null) {
+                polling = this;
+                try {
+                    interrupter.execute(poller);
+                } finally {
+                    polling = null;
+                }
+            }
+            if (isKilled) {
+                throw new ScriptException(
+                        "ERR Script killed by user with " + killCommand + "; it had no effects");
+            }
+            if (isStopping && (isBusy || millis >= DEFAULT_MILLIS)) {
+                throw new ScriptException(
+                        "ERR Script killed because the server is stopping; it had no effects");
+            }
+        }
+
+        public void end() {
+            if (busy.remove(this)) {
+                LOG.log(System.Logger.Level.INFO, description + " has ended");
+            }
+        }
+
+        private String error() {
+            return "BUSY Redis is busy running a script. You can only call "
+                    + killCommand
+                    + " or SHUTDOWN NOSAVE.";
+        }
+    }
+
+    private final Set<Run> busy = ConcurrentHashMap.newKeySet();
+    private volatile long thresholdMillis = DEFAULT_MILLIS;
+    private volatile boolean isStopping;
+    private Runnable poller = () -> {};
+    private @Nullable Run polling;
+
+    /** Sets what runs the event loop from within a task, before the server starts. */
+    public void setPoller(Runnable action) {
+        poller = action;
+    }
+
+    /** Returns the time after which a script is busy; 0 for never. */
+    public long thresholdMillis() {
+        return thresholdMillis;
+    }
+
+    public void setThresholdMillis(long millis) {
+        thresholdMillis = millis;
+    }
+
+    /** Returns a run, which the caller must end. Any thread may call this. */
+    public Run begin(String name, Call call) {
+        return new Run(name, call);
+    }
+
+    /** Returns the error for refused commands during a poll; otherwise null. */
+    public @Nullable String error() {
+        return polling == null ? null : polling.error();
+    }
+
+    /** Writes {@code running_script} of {@code FUNCTION STATS}. */
+    public void describeFunction(ReplyBuffer reply) {
+        Run run = polling;
+        if (run == null || !run.call.command().has(Flag.CALLS_FUNCTION)) {
+            reply.nil();
+            return;
+        }
+        reply.map(3);
+        List.of("name", run.name, "command").forEach(reply::bulk);
+        reply.array(run.call.count());
+        run.call.arguments(0).forEach(reply::bulk);
+        reply.bulk("duration_ms");
+        reply.integer(run.millis);
+    }
+
+    /** Makes all busy functions or all other busy scripts end, or fails if there are none. */
+    public void kill(boolean isFunction) {
+        String error = "NOTBUSY No scripts in execution right now.";
+        boolean hasKilled = false;
+        for (Run run : busy) {
+            if (run.killCommand.equals(killCommand(isFunction))) {
+                run.isKilled = true;
+                hasKilled = true;
+            } else {
+                error = run.error();
+            }
+        }
+        if (!hasKilled) {
+            throw new CommandException(error);
+        }
+    }
+
+    /** Makes long scripts end from now on. Any thread may call this. */
+    public void stop() {
+        isStopping = true;
+    }
+
+    private static String killCommand(boolean isFunction) {
+        return isFunction ? "FUNCTION KILL" : "SCRIPT KILL";
+    }
+}
