@@ -3,6 +3,7 @@ package dev.logkv.server;
 import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.Options;
+import dev.logkv.server.acl.User;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
 import dev.logkv.server.connection.Clients;
@@ -74,6 +75,7 @@ final class Option<T> {
     static final Option<String> PASSWORD = new Option<>();
     static final Option<Boolean> ALLOW_NO_PASSWORD = of(false);
     static final Option<Path> ACL_FILE = new Option<>();
+    static final Option<List<User>> USERS = of(List.of());
     static final Option<Integer> CLIENTS_MAX =
             integer("clientsMax", 1, Integer.MAX_VALUE).orElse(16_384);
     static final Option<Integer> IO_THREADS =

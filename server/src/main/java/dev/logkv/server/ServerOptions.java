@@ -7,6 +7,7 @@ import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.server.acl.AclFile;
+import dev.logkv.server.acl.User;
 import dev.logkv.server.acl.UserSource;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.client.Login;
@@ -22,9 +23,11 @@ import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.InterpreterProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -144,7 +147,7 @@ public final class ServerOptions {
     UserSource users() {
         return new UserSource(
                 find(Option.ACL_FILE),
-                List.of(),
+                get(Option.USERS),
                 Commands.NAMES,
                 find(Option.PASSWORD),
                 get(Option.ALLOW_NO_PASSWORD) ? null : ports.exposedAddress());
@@ -304,8 +307,8 @@ public final class ServerOptions {
          * Takes the users and their permissions from a file in Redis's ACL syntax. It is checked
          * now, and read at the server's start and by {@code ACL LOAD}.
          *
-         * <p>A {@linkplain #password password} adds an unrestricted user {@code default}, which the
-         * file must then not define. If neither does, that user is off.
+         * <p>A {@linkplain #password password} adds an unrestricted user {@code default}, unless
+         * the file defines that user with the same password. If neither does, that user is off.
          *
          * @throws IllegalArgumentException with the line, if the file is malformed
          * @throws java.io.UncheckedIOException if it cannot be read
@@ -313,6 +316,22 @@ public final class ServerOptions {
         public Builder aclFile(Path file) {
             var _ = AclFile.read(file, Commands.NAMES);
             return set(Option.ACL_FILE, file);
+        }
+
+        /**
+         * Defines a user of a server without an {@linkplain #aclFile ACL file}, by the rules of
+         * {@code ACL SETUSER}. Only the hashes of its passwords are kept. The user {@code default}
+         * remains unrestricted unless it is defined too.
+         *
+         * @throws IllegalArgumentException if the name or a rule is invalid
+         */
+        public Builder user(String name, List<String> rules) {
+            List<byte[]> arguments =
+                    rules.stream().map(rule -> rule.getBytes(StandardCharsets.UTF_8)).toList();
+            var users = new ArrayList<>(values.get(Option.USERS));
+            users.removeIf(earlier -> earlier.name().equals(name));
+            users.add(User.of(name, null, arguments, Commands.NAMES));
+            return set(Option.USERS, List.copyOf(users));
         }
 
         /** Sets the maximum number of connections; 16,384 by default. */
@@ -604,8 +623,8 @@ public final class ServerOptions {
          * Returns the options.
          *
          * @throws IllegalArgumentException if other machines could connect without authentication,
-         *     both a password and the ACL file define the default user, the two ports are the same,
-         *     or a node is to both found and join a cluster
+         *     the default user's rules lack the password, users are given beside an ACL file, the
+         *     two ports are the same, or a node is to both found and join a cluster
          */
         public ServerOptions build() {
             return new ServerOptions(values);

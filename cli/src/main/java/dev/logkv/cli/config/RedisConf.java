@@ -36,7 +36,7 @@ final class RedisConf {
         this.streams = streams;
     }
 
-    /** Returns the last directive of each name. */
+    /** Returns the last directive of each name, and of each user. */
     static Map<String, Directive> read(List<String> arguments, Streams streams) throws IOException {
         var conf = new RedisConf(streams);
         int next = 0;
@@ -87,6 +87,8 @@ final class RedisConf {
                         Schema.name(words.getFirst()), words.subList(1, words.size()), origin);
         if (directive.name().equals("include")) {
             addFile(directive.value());
+        } else if (directive.name().equals("user") && words.size() > 1) {
+            directives.put("user " + words.get(1), directive);
         } else {
             directives.put(directive.name(), directive);
         }

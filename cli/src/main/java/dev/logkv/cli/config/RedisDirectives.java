@@ -24,7 +24,7 @@ final class RedisDirectives {
     /** The directives that only {@code CONFIG SET} changes. */
     static final Pattern PARAMETERS =
             Pattern.compile(
-                    "timeout|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys");
+                    "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys");
 
     private static final Pattern WITHOUT_SETTING =
             Pattern.compile(
@@ -93,7 +93,7 @@ final class RedisDirectives {
     static @Nullable String refusal(String name, String value) {
         String advice = advice(name).orElse(null);
         return switch (name) {
-            case "user", "rename-command" -> advice;
+            case "rename-command" -> advice;
             case "acl-pubsub-default" -> value.equals("resetchannels") ? null : advice;
             case "replicaof", "slaveof" -> value.equals("no one") ? null : advice;
             case "cluster-enabled" -> value.equals(Schema.NO) ? null : advice;

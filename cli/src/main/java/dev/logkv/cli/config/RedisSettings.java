@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -23,7 +25,6 @@ public final class RedisSettings {
     private static final String MAX_DISK = "max-disk";
     private static final String POLICY = "maxmemory-policy";
     private static final long MAX_DISK_MIB_MIN = 32;
-    private static final long SCRIPT_MILLIS_DEFAULT = 5000;
 
     /** The directives that say where Redis's data is. */
     private static final Set<String> OF_FILES =
@@ -33,6 +34,7 @@ public final class RedisSettings {
     private final Map<String, Directive> directives;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, String> parameters = new LinkedHashMap<>();
+    private final List<Directive> users = new ArrayList<>();
     private final List<String> unnecessary = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -61,6 +63,24 @@ public final class RedisSettings {
         return parameters;
     }
 
+    public boolean hasUsers() {
+        return !users.isEmpty();
+    }
+
+    /**
+     * Passes on the name and the rules of each {@code user} line, and adds its origin to an error.
+     */
+    public void forEachUser(BiConsumer<String, List<String>> action) {
+        for (Directive user : users) {
+            List<String> words = user.values();
+            try {
+                action.accept(words.getFirst(), words.subList(1, words.size()));
+            } catch (IllegalArgumentException e) {
+                throw CommandFailure.usage(user.origin() + ": " + e.getMessage());
+            }
+        }
+    }
+
     /** Returns the lines for the log about the directives that are not applied as they are. */
     public List<String> notes() {
         var lines = new ArrayList<>(notes);
@@ -80,6 +100,10 @@ public final class RedisSettings {
     /** Adds the settings that follow from Redis's behavior, unless a source has them. */
     void complete(Map<String, Setting> all) {
         all.putIfAbsent("scripts", setting("scripts", Schema.YES, "redis-server"));
+        if (Objects.requireNonNull(all.get("scripts")).values().contains(Schema.YES)) {
+            // Redis never aborts a script, and this is the highest limit.
+            all.putIfAbsent("script-time", setting("script-time", "1d", "redis-server"));
+        }
         all.putIfAbsent("dir", setting("dir", "store", "redis-server"));
         Directive memory = directives.get("maxmemory");
         Setting policy = all.get(POLICY);
@@ -136,11 +160,11 @@ public final class RedisSettings {
                                     name, List.of(), "protected-mode in " + directive.origin()),
                             "allow-no-password",
                             Schema.NO);
-            case "lua-time-limit", "busy-reply-threshold" -> {
-                notes.add("unlike Redis, LogKV aborts and undoes a script after 'script-time'");
-                boolean isLonger =
-                        value.matches("\\d{1,9}") && Long.parseLong(value) > SCRIPT_MILLIS_DEFAULT;
-                setIf(isLonger, directive, "script-time", value + "ms");
+            case "user" -> {
+                if (directive.values().isEmpty()) {
+                    throw new IllegalArgumentException("'user' needs a name");
+                }
+                users.add(directive);
             }
             case "unixsocketperm" ->
                     setIf(

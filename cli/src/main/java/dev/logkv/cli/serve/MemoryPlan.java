@@ -40,15 +40,26 @@ record MemoryPlan(
      */
     private static final int SCRIPT_PART_MIN = 32;
 
-    private static final long SCRIPT_BYTES_MAX = 128 * MIB;
+    private static final long SCRIPT_BYTES_DEFAULT = 128 * MIB;
+    private static final long SCRIPT_BYTES_MAX = 2048 * MIB;
 
     MemoryPlan withScript(long bytes) {
         return new MemoryPlan(limit, heap, memtables, replicas, usesS3, bytes);
     }
 
-    /** Returns the plan with the largest limit for scripts that fits, as a power of two. */
+    /** Returns the plan with the largest limit for scripts that fits, up to the usual default. */
     MemoryPlan withDefaultScript() {
-        long bytes = SCRIPT_BYTES_MAX;
+        return withScriptUpTo(SCRIPT_BYTES_DEFAULT);
+    }
+
+    /** Returns the plan with the largest limit for scripts that fits. */
+    MemoryPlan withLargestScript() {
+        MemoryPlan largest = withScriptUpTo(SCRIPT_BYTES_MAX);
+        return largest.fits() ? largest : withDefaultScript();
+    }
+
+    private MemoryPlan withScriptUpTo(long bytesMax) {
+        long bytes = bytesMax;
         while (!withScript(bytes).fits() && bytes > Math.max(MIB, limit / SCRIPT_PART_MIN)) {
             bytes /= 2;
         }

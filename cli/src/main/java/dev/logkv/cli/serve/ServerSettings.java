@@ -19,6 +19,7 @@ import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET_MODE;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.PasswordSource;
@@ -84,10 +85,12 @@ record ServerSettings(
                         ? PasswordSource.ofFile(given.get(PASSWORD_FILE, Path.class), streams)
                         : given.password();
         Path aclFile = given.find(ACL_FILE, Path.class);
+        boolean hasUserLines = given.redis().filter(RedisSettings::hasUsers).isPresent();
         if (bind != null
                 && !bind.isLoopbackAddress()
                 && password == null
                 && aclFile == null
+                && !hasUserLines
                 && !given.has(ALLOW_NO_PASSWORD)
                 && !given.has(TLS_CA)) {
             throw CommandFailure.usage(
@@ -110,6 +113,7 @@ record ServerSettings(
         if (aclFile != null) {
             PemFiles.read(() -> options.aclFile(aclFile), aclFile);
         }
+        given.redis().ifPresent(redis -> redis.forEachUser(options::user));
         addTls(given, options);
         addUnixSocket(given, options);
         given.orElse(HTTP_HOST, List.<String>of()).forEach(options::httpHost);
@@ -122,8 +126,11 @@ record ServerSettings(
         NodeOptions.add(given, bind, isMember, password, streams, options);
         String protection =
                 (given.has(TLS_CA) ? "mutual TLS" : given.has(TLS_KEY) ? "TLS" : "no TLS")
-                        + (password != null ? ", password" : aclFile == null ? ", no password" : "")
+                        + (password != null
+                                ? ", password"
+                                : aclFile == null && !hasUserLines ? ", no password" : "")
                         + (aclFile != null ? ", ACL file" : "")
+                        + (hasUserLines ? ", users" : "")
                         + (given.has(SCRIPTS) ? ", scripts" : "");
         MemoryPlan memory = planMemory(given, isMember, replicas);
         if (given.has(SCRIPTS)) {
@@ -149,7 +156,11 @@ record ServerSettings(
                         isMember || given.foundsOrJoins() ? shards : 0,
                         given.repository().filter(it -> it.location().contains("://")).isPresent(),
                         given.orElse(SCRIPT_MEMORY, 0L));
-        return given.has(SCRIPTS) && !given.has(SCRIPT_MEMORY) ? plan.withDefaultScript() : plan;
+        if (!given.has(SCRIPTS) || given.has(SCRIPT_MEMORY)) {
+            return plan;
+        }
+        // Redis does not limit the memory of a script.
+        return given.redis().isPresent() ? plan.withLargestScript() : plan.withDefaultScript();
     }
 
     private static void addUnixSocket(ServeArguments given, ServerOptions.Builder options) {

@@ -44,8 +44,8 @@ class RedisSettingsTest {
                 "--maxclients 9                                  | max-clients 9",
                 "--replica-serve-stale-data no                   | replica-serve-stale-data no",
                 "--slave-serve-stale-data no                     | replica-serve-stale-data no",
-                "--lua-time-limit 9000                           | script-time 9000ms",
-                "--lua-time-limit 100                            | # script-time: 5s",
+                "--lua-time-limit 9000                           | script-time 1d",
+                "--script-time 9s                                | script-time 9s",
                 "--maxmemory 1gb --maxmemory-policy volatile-lfu | max-disk 2048M",
                 "--maxmemory 1gb --maxmemory-policy volatile-lfu | maxmemory-policy volatile-lru",
                 "--maxmemory 9 --maxmemory-policy allkeys-lru    | max-disk 32M",
@@ -65,7 +65,7 @@ class RedisSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--user default on >hunter2   | acl-file",
+                "--user                       | needs a name",
                 "--rename-command FLUSHALL x  | acl-file",
                 "--tls-port 6380              | tls-cert",
                 "--tls-ca-cert-file ca.pem    | tls-ca",

@@ -40,6 +40,12 @@ class MemoryPlanTest {
         assertThat(plan(4096, 3500, 0).withDefaultScript().script()).isEqualTo(128 << 20);
     }
 
+    @ParameterizedTest
+    @CsvSource({"256, 64, 16", "2048, 512, 256", "65536, 16384, 2048", "65536, 65000, 128"})
+    void largestScript_takesWhatTheOtherPartsLeave(long limit, long heap, long script) {
+        assertThat(plan(limit, heap, 0).withLargestScript().script()).isEqualTo(script << 20);
+    }
+
     /** The JVM reports the heap without one survivor space. */
     private static MemoryPlan plan(long limit, long xmx, int replicas) {
         long heap = (xmx - 3) << 20;

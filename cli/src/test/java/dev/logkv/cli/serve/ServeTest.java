@@ -168,6 +168,38 @@ class ServeTest {
     }
 
     @Test
+    @Needs(LUA)
+    void asRedisServer_takesUserLines_andSigtermUndoesARunawayScript() throws Exception {
+        Path file =
+                Files.writeString(
+                        temp.resolve("redis.conf"),
+                        """
+                        bind 127.0.0.1
+                        lua-time-limit 1
+                        requirepass hunter2
+                        user default on >hunter2 sanitize-payload ~* &* +@all
+                        user app on ">hunter2 too" ~k +@all (+get ~other)
+                        """);
+        int port = Ports.free();
+        start("--as-redis-server", file, "--port", port, "--dir", temp);
+        assertThat(logUntilReady()).noneMatch(line -> line.contains("hunter2"));
+
+        try (var client = new RespClient(new InetSocketAddress("127.0.0.1", port))) {
+            assertThat(client.run("PING")).startsWith("-NOAUTH");
+            assertThat(client.run("AUTH hunter2")).isEqualTo("+OK");
+            assertThat(client.call("AUTH", "app", "hunter2 too")).isEqualTo("+OK");
+            assertThat(client.run("SET other 1")).startsWith("-NOPERM");
+            client.send("EVAL", "redis.call('set', 'k', 1) while true do end", 0).flush();
+            assertThat(logUntil("is still running").getLast()).contains("SCRIPT KILL");
+
+            process.toHandle().destroy();
+
+            assertThat(client.read()).contains("the server is stopping; it had no effects");
+            assertThat(process.waitFor()).isZero();
+        }
+    }
+
+    @Test
     void serve_onAPortInUse_createsNoStore() throws Exception {
         try (var used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             start(temp.resolve("store"), "--port", 0, "--http-port", used.getLocalPort());

@@ -164,6 +164,21 @@ class AclFileTest {
     }
 
     @Test
+    void options_usersThatLeaveTheServerOpenOrConflict_areRefused() {
+        ServerOptions.Builder options =
+                ServerOptions.builder()
+                        .bind(InetAddress.ofLiteral("192.0.2.1"))
+                        .user("a", List.of("on", ">x"));
+
+        assertThatThrownBy(options::build).hasMessageContaining("requires a password");
+        options.user("default", List.of("off")).build();
+        assertThatThrownBy(options.password("x")::build).hasMessageContaining("lack that password");
+        options.user("default", List.of("on", ">x")).build();
+        assertThatThrownBy(options.aclFile(AclFiles.write(directory, "user b"))::build)
+                .hasMessageContaining("both in the settings and by an ACL file");
+    }
+
+    @Test
     void options_nopassUserOnAReachableAddress_areRefusedUnlessItIsOff() {
         ServerOptions.Builder options =
                 ServerOptions.builder().bind(InetAddress.ofLiteral("192.0.2.1"));
