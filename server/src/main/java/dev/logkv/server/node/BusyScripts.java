@@ -34,6 +34,7 @@ public final class BusyScripts {
         private final String killCommand;
         private volatile boolean isKilled;
         private long millis;
+        private String outcome = " has ended";
 
         private Run(String name, Call call) {
             this.name = name;
@@ -67,19 +68,17 @@ public final class BusyScripts {
                     polling = null;
                 }
             }
-            if (isKilled) {
-                throw new ScriptException(
-                        "ERR Script killed by user with " + killCommand + "; it had no effects");
-            }
-            if (isStopping && (isBusy || millis >= DEFAULT_MILLIS)) {
-                throw new ScriptException(
-                        "ERR Script killed because the server is stopping; it had no effects");
+            if (isKilled || (isStopping && (isBusy || millis >= DEFAULT_MILLIS))) {
+                outcome = " was killed and undone";
+                String cause =
+                        isKilled ? "by user with " + killCommand : "because the server is stopping";
+                throw new ScriptException("ERR Script killed " + cause + "; it had no effects");
             }
         }
 
         public void end() {
             if (busy.remove(this)) {
-                LOG.log(System.Logger.Level.INFO, description + " has ended");
+                LOG.log(System.Logger.Level.INFO, description + outcome);
             }
         }
 
