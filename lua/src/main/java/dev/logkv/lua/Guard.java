@@ -275,8 +275,7 @@ final class Guard implements AutoCloseable {
             clearHook(thread);
             if (usedBytes() > collectAtBytes) {
                 // During a hook, Lua cuts the function's frame to 20 slots above the last value.
-                // The
-                // collector would then shrink the stack below the function's registers.
+                // The collector would then shrink the stack below the function's registers.
                 Native.call(Api.CHECKSTACK, thread, REGISTERS_MAX);
                 collect();
             }

@@ -65,6 +65,18 @@ final class Numbers {
         }
     }
 
+    /** Formats a fraction without needless digits, as Redis does since 7.2: 0.1 stays 0.1. */
+    static String toShortText(double value) {
+        boolean isFraction = Double.isFinite(value) && value != Math.rint(value);
+        for (int digits = EXACT_DIGITS - 2; isFraction && digits < EXACT_DIGITS; digits++) {
+            String text = toText(value, digits);
+            if (Double.parseDouble(text) == value) {
+                return text;
+            }
+        }
+        return toText(value, EXACT_DIGITS);
+    }
+
     /** Parses the start of a C string as {@code strtod} does. */
     static Parsed parse(long address) {
         try (Arena arena = Arena.ofConfined()) {

@@ -125,8 +125,7 @@ final class RedisLibrary {
                 }
                 request[i - 1] = lua.toBytes(i);
             } else if (type == Type.NUMBER) {
-                request[i - 1] =
-                        Numbers.toText(lua.toNumber(i), Numbers.EXACT_DIGITS).getBytes(ISO_8859_1);
+                request[i - 1] = Numbers.toShortText(lua.toNumber(i)).getBytes(ISO_8859_1);
             } else {
                 pushError(lua, "ERR Lua redis lib command arguments must be strings or integers");
                 return null;

@@ -105,6 +105,26 @@ class BusyScriptsTest {
     }
 
     @Test
+    void pipeline_thatMeetsABusyScript_isRefusedToItsEnd() {
+        server.run("RPUSH jobs a b");
+        RespClient runner = start(server.connect(), "EVAL", RUNAWAY, 0);
+        RespClient worker = server.connect();
+
+        // The last request has begun to arrive during the script, and is complete only after it.
+        assertThat(worker.sendRaw("LRANGE jobs 0 0\r\nLTRIM jobs 1").read()).isEqualTo("-" + BUSY);
+        server.expect("SCRIPT KILL", "+OK");
+        runner.read();
+
+        assertThat(worker.sendRaw(" -1\r\n").read()).isEqualTo("-" + BUSY);
+        assertThat(worker.run("LLEN jobs")).isEqualTo(":2");
+    }
+
+    @Test
+    void threshold_byDefault_isTheTimeLimit() {
+        server.expect("CONFIG GET lua-time-limit", "[lua-time-limit, 86400000]");
+    }
+
+    @Test
     void stop_undoesABusyScript_andTellsItsClient() {
         RespClient runner = start(server.connect(), "EVAL", RUNAWAY, 0);
 

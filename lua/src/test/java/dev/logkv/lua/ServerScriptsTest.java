@@ -35,6 +35,14 @@ class ServerScriptsTest {
         Examples.verifyReplies(server.address());
     }
 
+    @Test
+    void fraction_asAnArgument_hasTheShortestDigits() {
+        try (var client = new RespClient(server.address())) {
+            String script = "return {redis.call('echo', 19.99), redis.call('echo', 1/3)}";
+            assertThat(client.call("EVAL", script, 0)).isEqualTo("[19.99, 0.3333333333333333]");
+        }
+    }
+
     /**
      * The digests change with {@code generators.lua}. {@link RedisScriptsTest} shows a difference.
      */

@@ -117,6 +117,7 @@ public final class LogKVServer implements AutoCloseable {
                             options.get(Option.CLOCK),
                             options.users());
             node.busyScripts().setPoller(loop::runNested);
+            node.busyScripts().allow(options.get(Option.SCRIPT_TIME_MAX));
             node.clients().setKeepAliveSeconds(options.get(Option.KEEP_ALIVE_SECONDS));
             node.pubSub().setNotifications(options.get(Option.NOTIFICATIONS));
             node.pubSub().setLocalEvents(options.get(Option.LOCAL_EVENTS));

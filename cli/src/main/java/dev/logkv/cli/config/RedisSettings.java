@@ -103,6 +103,9 @@ public final class RedisSettings {
         if (Objects.requireNonNull(all.get("scripts")).values().contains(Schema.YES)) {
             // Redis never aborts a script, and this is the highest limit.
             all.putIfAbsent("script-time", setting("script-time", "1d", "redis-server"));
+            if (!parameters.containsKey("lua-time-limit")) {
+                parameters.putIfAbsent("busy-reply-threshold", "5000");
+            }
         }
         all.putIfAbsent("dir", setting("dir", "store", "redis-server"));
         Directive memory = directives.get("maxmemory");

@@ -187,6 +187,7 @@ class ServeTest {
         try (var client = new RespClient(new InetSocketAddress("127.0.0.1", port))) {
             assertThat(client.run("PING")).startsWith("-NOAUTH");
             assertThat(client.run("AUTH hunter2")).isEqualTo("+OK");
+            assertThat(client.run("CONFIG GET lua-time-limit")).isEqualTo("[lua-time-limit, 1]");
             assertThat(client.call("AUTH", "app", "hunter2 too")).isEqualTo("+OK");
             assertThat(client.run("SET other 1")).startsWith("-NOPERM");
             client.send("EVAL", "redis.call('set', 'k', 1) while true do end", 0).flush();

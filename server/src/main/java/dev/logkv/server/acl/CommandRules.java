@@ -47,7 +47,8 @@ final class CommandRules {
                 || CommandNames.isEmptyCategory(name)
                 || names.contains(name)
                 || (allows && names.isWithArgument(name))) {
-            rules.removeIf(earlier -> earlier.name().equals(name)); // it would never decide
+            // The new rule overrides an earlier one with the same name.
+            rules.removeIf(earlier -> earlier.name().equals(name));
             rules.add(new Rule(allows, name, category));
         } else if (names.isWithArgument(name)) {
             throw new IllegalArgumentException(

@@ -39,7 +39,7 @@ final class UserRules {
      * @throws IllegalArgumentException if the name is invalid
      */
     UserRules(String name, CommandNames names, boolean takesClearText) {
-        if (name.matches("(?s)[>#].*")) {
+        if (name.matches("(?s)[<>#].*")) {
             throw new IllegalArgumentException("the user's name must precede the password");
         }
         if (!AclFile.isWord(name)) {
@@ -116,7 +116,11 @@ final class UserRules {
         open = word.endsWith(")") ? null : selector;
         String rule = open == null ? word.substring(0, word.length() - 1) : word;
         // A further parenthesis would close the selector when the user's description is read.
-        if (rule.endsWith(")") || (!rule.isEmpty() && !selector.apply(rule, names))) {
+        if (rule.endsWith(")")) {
+            throw invalid(
+                    "is in a selector, and has a parenthesis too many; in a pattern, write [)]");
+        }
+        if (!rule.isEmpty() && !selector.apply(rule, names)) {
             throw invalid("is in a selector, but not about commands, keys, buckets or channels");
         }
     }

@@ -24,6 +24,9 @@ public final class UserSource {
     private final @Nullable User passwordUser;
     private final @Nullable String exposedAddress;
 
+    /** The default user if the file does not define it: the password's, or one that is off. */
+    private final User implicitDefault;
+
     /**
      * Creates a source.
      *
@@ -52,6 +55,10 @@ public final class UserSource {
                         ? null
                         : User.unrestricted(
                                 "#" + Users.hash(password.getBytes(StandardCharsets.UTF_8)));
+        implicitDefault =
+                passwordUser != null
+                        ? passwordUser
+                        : User.of(User.DEFAULT_NAME, null, List.of(), names);
     }
 
     public boolean hasFile() {
@@ -78,11 +85,7 @@ public final class UserSource {
         if (users.isEmpty() && passwordUser == null) {
             throw new IllegalArgumentException("the ACL file " + file + " defines no user");
         }
-        return new Users(
-                users,
-                passwordUser != null
-                        ? passwordUser
-                        : User.of(User.DEFAULT_NAME, null, List.of(), names));
+        return new Users(users, implicitDefault);
     }
 
     /**
@@ -101,27 +104,29 @@ public final class UserSource {
     }
 
     /**
-     * Writes the file. It omits the default user that the password defines, so that the password
-     * can still be changed.
+     * Writes the file. It omits an implicit default user, so that a password can still be added or
+     * changed.
      *
      * @throws IllegalArgumentException if {@link #read} would refuse the file
      * @throws UncheckedIOException if it cannot be written
      */
     public void write(Users users) {
-        List<User> saved = users.all().stream().filter(user -> !user.equals(passwordUser)).toList();
+        List<User> saved =
+                users.all().stream().filter(user -> !user.equals(implicitDefault)).toList();
         saved.forEach(this::check);
         AclFile.write(Objects.requireNonNull(file), saved);
     }
 
     /**
-     * A definition of the default user replaces the password's, and must not ignore the password.
+     * Fails if a user named default lacks the server's password, or if a user needs no password on
+     * an exposed address.
      */
     private void check(User user) {
         if (passwordUser != null
                 && user.name().equals(User.DEFAULT_NAME)
                 && !user.hashes().containsAll(passwordUser.hashes())) {
             throw new IllegalArgumentException(
-                    "the server's password already defines the user 'default', whose rules lack that password; add it to them, or start the server without a password");
+                    "the server's password already defines the user 'default', whose rules lack that password; put it in the place of any former password there, or start the server without a password");
         }
         checkExposure(user);
     }

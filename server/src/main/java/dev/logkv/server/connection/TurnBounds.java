@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a client's input into turns. A turn has the requests that begin within {@link #BYTES_MAX}
@@ -25,6 +26,10 @@ public final class TurnBounds {
     private long end;
     private boolean hasYielded;
 
+    // The error for the requests that begin before a position.
+    private @Nullable String refusal;
+    private long refusedTo;
+
     /** Returns the size of the turn's requests that have not been taken yet; 0 or less if none. */
     public long bytesLeft() {
         return end - takenTo;
@@ -37,6 +42,17 @@ public final class TurnBounds {
 
     public void markYielded() {
         hasYielded = true;
+    }
+
+    /** Sets an error for all requests that have arrived, so that no part of a pipeline runs. */
+    public void refuseReceived(String error) {
+        refusal = error;
+        refusedTo = received;
+    }
+
+    /** Returns that error if it applies to the request that was taken last; otherwise null. */
+    public @Nullable String refusal() {
+        return takenFrom < refusedTo ? refusal : null;
     }
 
     long received() {

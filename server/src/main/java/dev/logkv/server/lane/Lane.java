@@ -189,6 +189,11 @@ public final class Lane implements Scheduler {
         try {
             turns.routeAgain();
             CacheOnly.suspend(tasks);
+        } catch (OutOfMemoryError e) {
+            // One of the tasks may be half done, so the round must not continue before the repair.
+            isAbandoned = true;
+            turns.stop();
+            throw e;
         } finally {
             isOffloaded = false;
         }

@@ -316,6 +316,7 @@ final class Turns {
                 clients.limitInput(client);
                 runPendingWork();
             } while (mayHaveMore
+                    && !isStopped
                     && --requestsLeft > 0
                     && input.turn().bytesLeft() > 0
                     && client.isRunning()

@@ -50,7 +50,8 @@
  * may. That also holds with one shard and on a standalone server. The latter meanwhile serves reads
  * from the state before that offload, in a second lane ({@link
  * dev.logkv.server.lane.EarlierState}). Nothing of the offload has been acknowledged then, so they
- * take effect before it. That lane also answers the commands that set up or check a connection.
+ * take effect before it. That lane also answers the commands that set up or check a connection. It
+ * does so on a node too while a busy script polls the event loop ({@code node.BusyScripts}).
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a

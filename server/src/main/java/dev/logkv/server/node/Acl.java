@@ -17,7 +17,6 @@ import dev.logkv.server.spi.Shortage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +31,8 @@ public final class Acl {
     }
 
     private static final System.Logger LOG = System.getLogger(Acl.class.getName());
+    private static final Executor FILE_THREAD =
+            task -> Thread.ofPlatform().daemon().name("logkv-acl").start(task);
 
     private final Clients clients;
     private final PubSub pubSub;
@@ -140,7 +141,8 @@ public final class Acl {
      */
     public CompletableFuture<Users> reload(Client requester) {
         CompletableFuture<Users> result =
-                afterFileAccess(source::read)
+                fileAccess
+                        .handleAsync((_, _) -> source.read(), FILE_THREAD)
                         .thenApplyAsync(
                                 next -> {
                                     users = next;
@@ -156,13 +158,15 @@ public final class Acl {
     /** Writes the users to the file, on another thread. */
     public CompletableFuture<Users> save() {
         CompletableFuture<Users> result =
-                afterFileAccess(
-                        () -> {
-                            Users saved = users;
-                            source.write(saved);
-                            LOG.log(System.Logger.Level.INFO, "saved the ACL file");
-                            return saved;
-                        });
+                fileAccess
+                        .handleAsync((_, _) -> users, loop) // not in the middle of a transaction
+                        .thenApplyAsync(
+                                saved -> {
+                                    source.write(saved);
+                                    LOG.log(System.Logger.Level.INFO, "saved the ACL file");
+                                    return saved;
+                                },
+                                FILE_THREAD);
         fileAccess = result;
         return result;
     }
@@ -177,12 +181,6 @@ public final class Acl {
     public void updateClients(Users next, Client requester, Predicate<User> stays) {
         // No client may keep its former permissions.
         Shortage.outlast(each -> updateEach(each, requester, stays), next);
-    }
-
-    private CompletableFuture<Users> afterFileAccess(Supplier<Users> access) {
-        return fileAccess.handleAsync(
-                (_, _) -> access.get(),
-                task -> Thread.ofPlatform().daemon().name("logkv-acl").start(task));
     }
 
     private void updateEach(Users next, Client requester, Predicate<User> stays) {

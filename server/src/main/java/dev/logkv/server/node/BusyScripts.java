@@ -105,6 +105,13 @@ public final class BusyScripts {
         return thresholdMillis;
     }
 
+    /**
+     * Raises the threshold to the time limit, so that other clients wait for a script within it.
+     */
+    public void allow(Duration timeMax) {
+        thresholdMillis = Math.max(thresholdMillis, timeMax.toMillis());
+    }
+
     public void setThresholdMillis(long millis) {
         thresholdMillis = millis;
     }

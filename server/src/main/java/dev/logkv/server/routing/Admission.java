@@ -3,8 +3,10 @@ package dev.logkv.server.routing;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Route;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Intake;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Parsed;
@@ -140,9 +142,15 @@ public final class Admission implements Intake {
         if (!(held.request() instanceof Run run)) {
             return current == null ? new Pending(held.request(), home()) : held;
         }
+        String busy = lanes.busyError();
+        Gather gather = run.gather();
+        if (busy != null && gather != null) {
+            client.input().turn().refuseReceived(busy);
+            gather.fail(busy); // its reply tells whether some shards have been changed
+            return new Pending(new Request.Gathered(gather), current == null ? home() : current);
+        }
         // A request on several shards was checked once for all, so that it is not refused halfway.
-        if ((run.user() != client.session().user() && run.gather() == null)
-                || lanes.busyError() != null) {
+        if ((run.user() != client.session().user() && gather == null) || busy != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
         }
         // Outside a lane, the request has waited for a commit, during which leaders may have
@@ -178,10 +186,7 @@ public final class Admission implements Intake {
     }
 
     private void checkAvailable(Client client, Command command) {
-        String busy = lanes.busyError();
-        if (busy != null && !command.has(Flag.WHILE_BUSY)) {
-            throw new CommandException(busy);
-        }
+        checkBusy(client, command);
         if (command.has(Flag.NETWORK_ONLY) && client.transport().isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }
@@ -198,6 +203,27 @@ public final class Admission implements Intake {
                     "ERR Can't execute '"
                             + command.name()
                             + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+    }
+
+    /** Refuses a request that arrives during a busy script, and the rest of its pipeline. */
+    private void checkBusy(Client client, Command command) {
+        String busy = lanes.busyError();
+        ClientSession session = client.session();
+        // A subscriber's RESET must not overtake the messages that wait in the script's round.
+        boolean isAllowed =
+                command.has(Flag.WHILE_BUSY)
+                        && (command.route() != Route.HOME_LANE
+                                || (!session.isSubscribed() && session.tracker() == null));
+        if (isAllowed) {
+            return;
+        }
+        if (busy != null) {
+            client.input().turn().refuseReceived(busy);
+        }
+        String error = busy != null ? busy : client.input().turn().refusal();
+        if (error != null) {
+            throw new CommandException(error);
         }
     }
 

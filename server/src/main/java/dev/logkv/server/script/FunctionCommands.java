@@ -234,7 +234,6 @@ public final class FunctionCommands {
         call.reply().bulk(Payloads.ofLibraries(codes));
     }
 
-    /** No command runs beside a function, so there is never a running one to report. */
     private void stats(Call call) {
         var sizes = new IntSummaryStatistics();
         new StoredLibraries(call.keyspace())

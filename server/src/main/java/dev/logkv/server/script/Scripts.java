@@ -1,5 +1,6 @@
 package dev.logkv.server.script;
 
+import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.connection.Client;
@@ -222,7 +223,8 @@ public final class Scripts {
     private void run(
             Call call, String name, Interpreter.Script script, ScriptInvocation invocation) {
         Client client = Client.of(call);
-        Runnable restoreSession = ClientSession.of(call).save();
+        ClientSession session = ClientSession.of(call);
+        Runnable restoreSession = session.save();
         try {
             writeReply(call, script.run(invocation));
         } catch (ScriptException e) {
@@ -232,7 +234,9 @@ public final class Scripts {
             failures.logAbort(name, client, e);
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
+            User user = session.user(); // users may have been reloaded during a busy script
             restoreSession.run(); // a script's SELECT does not outlast it
+            session.setUser(user);
             invocation.end();
         }
     }

@@ -8,6 +8,6 @@
  * permission check. A script's writes are therefore ordinary effects of one round. They commit
  * atomically, replicas never run Lua, and a script need not be deterministic. A script that exceeds
  * a limit is undone with the outer savepoint, which is why the server can abort one that has
- * written and never replies {@code BUSY}.
+ * written, also for {@code SCRIPT KILL}.
  */
 package dev.logkv.server.script;
