@@ -122,7 +122,12 @@ final class Lookups {
     boolean turnMayWrite(Client client) {
         boolean[] mayWrite = {false};
         Pipeline.walk(
-                client, commands, (_, _, command, _, _) -> !(mayWrite[0] = command.mayWrite()));
+                client,
+                commands,
+                (_, _, command, _, _) -> {
+                    mayWrite[0] = command.mayWrite();
+                    return !mayWrite[0];
+                });
         return mayWrite[0];
     }
 
