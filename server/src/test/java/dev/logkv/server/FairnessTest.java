@@ -347,6 +347,34 @@ class FairnessTest {
         assertOutput(blocked, "*2\r\n$1\r\nq\r\n$1\r\nx\r\n");
     }
 
+    @Test
+    void pipeline_whoseClientDisconnectsHalfway_runsToItsEnd() {
+        List<Peer> readers = readersOfLargestValue(4);
+        Peer worker = connect(1, "INCR n\r\n" + GET_LARGEST + "INCR n\r\n").getFirst();
+        run();
+        worker.abort();
+        List<Peer> other = connect(1, "GET n\r\n");
+
+        assertAllGetLargestValue(readers);
+        assertOutput(other, "$1\r\n2\r\n");
+        assertThat(node.clients().all()).doesNotContain(worker.client);
+    }
+
+    @Test
+    void pipeline_whoseUserChangesBeforeItsTurn_hasOneSetOfPermissions() {
+        Peer admin = connect(1, "ACL SETUSER default resetkeys\r\n").getFirst();
+        List<Peer> denied = connect(1, "");
+        List<Peer> allowed = connect(1, "");
+        run();
+        denied.getFirst().client.received(Text.bytes("GET n\r\n"));
+        admin.client.received(Text.bytes("ACL SETUSER default allkeys\r\n"));
+        allowed.getFirst().client.received(Text.bytes("GET n\r\nINCR n\r\n"));
+        run();
+
+        assertThat(denied.getFirst().output).startsWith("-NOPERM");
+        assertOutput(allowed, "$-1\r\n:1\r\n");
+    }
+
     private static void assertOutput(List<Peer> some, String expected) {
         for (Peer peer : some) {
             assertThat(peer.output.toString().replace(VALUE, "VALUE"))

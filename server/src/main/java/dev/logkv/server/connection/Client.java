@@ -46,6 +46,10 @@ public final class Client implements Transport.Receiver {
     private int pins;
 
     private boolean isMidTurn;
+
+    /** Whether its connection has closed in the middle of its turn, which still runs to its end. */
+    private boolean endsWithTurn;
+
     private long activeMillis;
 
     /** The shards that it has changed; null while there are none. */
@@ -139,6 +143,9 @@ public final class Client implements Transport.Receiver {
 
     public void setMidTurn(boolean midTurn) {
         isMidTurn = midTurn;
+        if (!midTurn && endsWithTurn) {
+            clients.remove(this);
+        }
     }
 
     /** Returns whether its next request needs some output to be read first, its own or others'. */
@@ -256,7 +263,13 @@ public final class Client implements Transport.Receiver {
 
     @Override
     public void closed() {
-        clients.remove(this);
+        if (isMidTurn && !hasEnded()) {
+            endsWithTurn = true;
+            clients.discardOutput(this);
+            wake();
+        } else {
+            clients.remove(this);
+        }
     }
 
     // The way through the lanes.

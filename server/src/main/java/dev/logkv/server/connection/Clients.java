@@ -446,11 +446,15 @@ public final class Clients {
 
     void remove(Client client) {
         client.end();
-        receiving.remove(client);
-        outputBytes -= client.output().discard();
+        discardOutput(client);
         if (byId.remove(client.id()) != null) {
             statistics.add(Gauge.CONNECTED_CLIENTS, -1);
         }
+    }
+
+    void discardOutput(Client client) {
+        receiving.remove(client);
+        outputBytes -= client.output().discard();
     }
 
     /** Returns the time of the last round, in epoch milliseconds. */

@@ -17,7 +17,7 @@ public sealed interface Request {
     /**
      * A command that has passed its checks.
      *
-     * @param user the user that it was checked for, or null before authentication
+     * @param user the user that it was checked for, or null if it must be checked again in its lane
      * @param slot the slot by which it was routed, or {@link Slots#NONE}
      * @param shard the slots that this slot's shard had then
      * @param nextScanSlot see {@link Caller#nextScanSlot}

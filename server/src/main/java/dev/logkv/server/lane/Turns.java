@@ -306,8 +306,7 @@ final class Turns {
         int requestsLeft = client.isMidTurn() ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
         try {
             if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
-                // The writer waits before its turn begins, because a holder would block the
-                // readers.
+                // A writer waits before its turn, because a holder would block the readers.
                 work.pause().holdForStall(client);
                 return;
             }
@@ -409,7 +408,9 @@ final class Turns {
             }
             roundCommands++;
             dispatcher.dispatch(client, request);
-            if (!client.isMidTurn() && !client.input().hasPending() && concernsOthers(request)) {
+            if (!client.isMidTurn()
+                    && !client.input().hasPending()
+                    && concernsOthers(client, request)) {
                 markMidTurn(client);
             }
             if (client.session().isQuitting()) {
@@ -423,10 +424,10 @@ final class Turns {
     }
 
     /** Returns false for a request that only prepares a connection or a transaction. */
-    private static boolean concernsOthers(Request request) {
+    private static boolean concernsOthers(Client client, Request request) {
         return request instanceof Run run
-                && !run.command().has(Flag.HANDSHAKE)
-                && !run.command().has(Flag.BEGINS_TRANSACTION);
+                ? !run.command().has(Flag.HANDSHAKE) && !run.command().has(Flag.BEGINS_TRANSACTION)
+                : request instanceof Request.Refusal && client.session().isAuthenticated();
     }
 
     /**

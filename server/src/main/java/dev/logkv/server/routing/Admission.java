@@ -150,7 +150,8 @@ public final class Admission implements Intake {
             return new Pending(new Request.Gathered(gather), current == null ? home() : current);
         }
         // A request on several shards was checked once for all, so that it is not refused halfway.
-        if ((run.user() != client.session().user() && gather == null) || busy != null) {
+        boolean isChecked = run.user() != null && run.user() == client.session().user();
+        if ((!isChecked && gather == null) || busy != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
         }
         // Outside a lane, the request has waited for a commit, during which leaders may have
@@ -167,7 +168,14 @@ public final class Admission implements Intake {
     private @Nullable Pending checkAndRoute(
             Client client, Command command, Parsed request, @Nullable Owner current) {
         try {
-            check(client, command, request.arguments());
+            CommandTable.checkArity(command, request.arguments());
+            if (current == null && isDenied(client.session(), command, request)) {
+                // Its user may change before its turn, which then checks the whole pipeline. A
+                // request that names no user is checked again when it is readmitted.
+                return new Pending(new Run(command, request, null), home());
+            }
+            acl.authorize(client, command, request.arguments(), Acl.Origin.REQUEST);
+            checkAvailable(client, command);
         } catch (CommandException e) {
             String error =
                     command.has(Flag.RUNS_TRANSACTION)
@@ -179,10 +187,8 @@ public final class Admission implements Intake {
         return route(client, new Run(command, request, client.session().user()), current);
     }
 
-    private void check(Client client, Command command, byte[][] arguments) {
-        CommandTable.checkArity(command, arguments);
-        acl.authorize(client, command, arguments, Acl.Origin.REQUEST);
-        checkAvailable(client, command);
+    private static boolean isDenied(ClientSession session, Command command, Parsed request) {
+        return session.user() != null && !session.permits(command, request.arguments());
     }
 
     private void checkAvailable(Client client, Command command) {
