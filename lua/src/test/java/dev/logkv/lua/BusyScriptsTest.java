@@ -120,6 +120,17 @@ class BusyScriptsTest {
     }
 
     @Test
+    void reply_thatPrecedesABusyScriptInItsRound_isSent() {
+        server.run("CONFIG SET lua-time-limit 1");
+        RespClient runner = server.connect().send("PING").send("EVAL", RUNAWAY, 0);
+
+        assertThat(runner.read()).isEqualTo("+PONG");
+
+        server.client().runUntil("SCRIPT KILL", "+OK"::equals);
+        assertThat(runner.read()).isEqualTo(KILLED);
+    }
+
+    @Test
     void threshold_byDefault_isTheTimeLimit() {
         server.expect("CONFIG GET lua-time-limit", "[lua-time-limit, 86400000]");
     }

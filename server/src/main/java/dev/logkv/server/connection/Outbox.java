@@ -9,6 +9,7 @@ import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.spi.Cluster;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -306,6 +307,33 @@ public final class Outbox {
         }
     }
 
+    /**
+     * Sends the replies of those clients that do not depend on the commit, in the middle of a
+     * round. These clients may then move to another lane. It does nothing if other output is
+     * queued.
+     */
+    public void sendIndependent() {
+        var waiting = new HashSet<Client>();
+        for (Output output : outputs) {
+            if (!(output instanceof Reply reply)) {
+                return;
+            } else if (reply.dependence() != null) {
+                waiting.add(reply.client());
+            }
+        }
+        List<Output> kept =
+                outputs.stream().filter(each -> waiting.contains(((Reply) each).client())).toList();
+        outputs.removeIf(each -> waiting.contains(((Reply) each).client()));
+        send(null);
+        written.clear();
+        outputs.clear();
+        outputs.addAll(kept);
+        sentCount = 0;
+        holders.removeAll(waiting);
+        releaseHolders();
+        holders.addAll(waiting);
+    }
+
     /** Sends nothing more, but passes an error to the remaining actions, on which jobs may wait. */
     public void abandon(String error) {
         for (; sentCount < outputs.size(); sentCount++) {
@@ -327,12 +355,16 @@ public final class Outbox {
         messageBytes = 0;
         messages = 0;
         dependence = null;
+        releaseHolders();
+        releaseRoom();
+    }
+
+    private void releaseHolders() {
         for (Client client : holders) {
             client.output().setOutbox(null);
             client.unpin();
         }
         holders.clear();
-        releaseRoom();
     }
 
     private void reserveRoom(long bytes) {

@@ -187,6 +187,7 @@ public final class Lane implements Scheduler {
     public void interrupt(Runnable tasks) {
         isOffloaded = true;
         try {
+            work.outbox().sendIndependent();
             turns.routeAgain();
             CacheOnly.suspend(tasks);
         } catch (OutOfMemoryError e) {
