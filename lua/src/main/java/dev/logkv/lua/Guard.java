@@ -58,7 +58,10 @@ final class Guard implements AutoCloseable {
 
     private volatile @Nullable Throwable failure;
 
-    /** How long the run had lasted at an interruption that is pending; otherwise 0. */
+    /**
+     * The script's elapsed time when the watchdog asked to interrupt it. It is 0 once {@link
+     * #check} has handled that request, or if there is none.
+     */
     private volatile long interruptedNanos;
 
     // Written under this object's lock, by the script's thread.
@@ -326,7 +329,8 @@ final class Guard implements AutoCloseable {
     }
 
     private synchronized void watch(Runnable inspect) {
-        // A run that starts during a wait has its deadline after the end of the wait.
+        // The watchdog sleeps for at most the time limit, so it cannot miss the deadline of a
+        // script that starts while it sleeps.
         long waitMax = Math.clamp(timeNanos, WATCH_NANOS_MIN, WATCH_NANOS_MAX);
         long wait = WATCH_NANOS_MIN;
         try {

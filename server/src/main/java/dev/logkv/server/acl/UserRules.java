@@ -115,7 +115,8 @@ final class UserRules {
     private void applyInSelector(Selector selector, String word) {
         open = word.endsWith(")") ? null : selector;
         String rule = open == null ? word.substring(0, word.length() - 1) : word;
-        // A further parenthesis would close the selector when the user's description is read.
+        // A pattern may not end in a parenthesis. ACL SAVE writes a selector's patterns before its
+        // commands, so ACL LOAD would take that parenthesis for the selector's end.
         if (rule.endsWith(")")) {
             throw invalid(
                     "is in a selector, and has a parenthesis too many; in a pattern, write [)]");

@@ -61,9 +61,7 @@ public final class TurnBounds {
 
     /** Counts one read from the socket. */
     void receive(long bytes) {
-        while (!cuts.isEmpty() && cuts.element() <= takenFrom) {
-            cuts.remove();
-        }
+        dropCutsUpTo(takenFrom);
         long lastTurnStart =
                 Math.max(Math.max(end, takenFrom), cuts.isEmpty() ? 0 : cuts.getLast());
         if (received > lastTurnStart && received + bytes - lastTurnStart > BYTES_MAX) {
@@ -86,9 +84,7 @@ public final class TurnBounds {
     void plan(boolean isHeld) {
         long start = isHeld ? takenFrom : takenTo;
         if (start >= end) {
-            while (!cuts.isEmpty() && cuts.element() <= start) {
-                cuts.remove();
-            }
+            dropCutsUpTo(start);
             end = Math.min(start + BYTES_MAX, cuts.isEmpty() ? received : cuts.element());
             hasYielded = false;
         }
@@ -97,5 +93,11 @@ public final class TurnBounds {
     /** Ends the turn no later than at a position, after which there is no complete request. */
     void endBy(long position) {
         end = Math.min(end, position);
+    }
+
+    private void dropCutsUpTo(long position) {
+        while (!cuts.isEmpty() && cuts.element() <= position) {
+            cuts.remove();
+        }
     }
 }

@@ -115,7 +115,8 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
         if (pair.length < 2) {
             return users.anonymous();
         }
-        // Without a file, any unknown name stands for the default user.
+        // Without an ACL file, a user name that the server does not know logs in as the default
+        // user, because released clients may send any name with that user's password.
         boolean isNamed =
                 acl.hasFile() ? !pair[0].isEmpty() : users.find(Text.bytes(pair[0])) != null;
         return users.authenticate(

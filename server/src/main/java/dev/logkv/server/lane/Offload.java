@@ -137,7 +137,8 @@ final class Offload {
         tally.beginOffload();
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
-            // No read may see the state in the middle of a turn.
+            // Other clients may read a snapshot during the offload only if its turn has not begun.
+            // Otherwise the snapshot would show them half of a pipeline.
             earlierState =
                     turns.getFirst().hasBegun ? null : work.backend().freeze(keyspace.overlay());
         } catch (RuntimeException | Error e) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * run only the holder until its turn is over.
  */
 final class Turns {
-    // A round begins no turn that would probably exceed this number of commands.
+    // The target for the commands in a round. A further turn begins only if a turn as long as the
+    // previous one would still fit.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
     // A round with few commands may take longer, so that slow ones share a commit.

@@ -49,7 +49,11 @@ public final class Listener {
     /** How long a stopping server waits for clients to read their last replies. */
     private static final long DRAIN_SECONDS = 2;
 
-    /** Netty's smaller buffers for a quiet connection would divide a short pipeline. */
+    /**
+     * Makes each socket read take at least 16 KiB, if that much has arrived. By default, Netty
+     * shrinks a quiet connection's buffer. A short pipeline would then take several reads, and a
+     * turn may end between two reads.
+     */
     private static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(16 << 10, 16 << 10, 64 << 10).maxMessagesPerRead(16);
 

@@ -1,8 +1,10 @@
 package dev.logkv.server.acl;
 
+import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.Needs;
 import dev.logkv.server.DeclaredNames;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.AclFiles;
@@ -13,8 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /** Tests {@code ACL SETUSER}, {@code DELUSER} and {@code SAVE}. */
 class UserChangesTest extends AclServer {
@@ -174,7 +174,7 @@ class UserChangesTest extends AclServer {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @Needs(POSIX_ATTRIBUTES)
     void save_throughALink_keepsTheLinkAndThePermissions() throws IOException {
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("r--r-----"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), file());

@@ -82,7 +82,10 @@ final class CommandDescriptions {
         tips.forEach(reply::bulk);
     }
 
-    /** The first key of a range has a specification of its own if the others' flags differ. */
+    /**
+     * Writes where a command's keys are, and their flags. If the first key has other flags than the
+     * rest, as in {@code LMOVE}, it gets a specification of its own.
+     */
     private static void writeKeySpecifications(ReplyBuffer reply, Command command) {
         KeyPositions keys = command.keys();
         boolean hasRange = keys.first() > 0;

@@ -54,7 +54,10 @@ final class KeyFlags {
                 });
     }
 
-    /** Returns the flags of the key with an index, for any request of a command. */
+    /**
+     * Returns the flags of a command's key at an index, for {@code COMMAND INFO}. Where the flags
+     * depend on the request's options, it returns all that are possible.
+     */
     static List<String> of(Command command, int index) {
         return switch (command.name()) {
             case "set", "bitfield" -> words("RW access update variable_flags");
