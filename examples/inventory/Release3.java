@@ -17,11 +17,11 @@ public final class Release3 {
         return new Item(old.barcode(), cents, old.stock(), old.supplier());
     }
 
-    static final Migration<Item> TO_CENTS = Migration.of(1, Release2.ITEMS, Release3::inCents);
+    static final Migration<Item> TO_CENTS = Migration.step(1, Release2.ITEMS, ITEMS, Release3::inCents);
 
     public static void main(String[] args) {
         try (LogKV db = LogKV.open(Path.of("inventory-data"))) {
-            var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(), List.of(TO_CENTS));
+            var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(), TO_CENTS);
             IO.println(items.get(args[0]));
         }
     }

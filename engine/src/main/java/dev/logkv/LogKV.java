@@ -302,13 +302,29 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Opens a typed bucket like {@link #bucket(String, KeyCodec, Codec, List)}, and first converts
-     * its records if it has not had one of the migrations. Only the one with the least such number
-     * runs, and the bucket has then had them all. A new bucket needs none.
+     * its records with the migrations that it has not had, in the order of their numbers. A new
+     * bucket needs none.
      *
-     * @param migrations with distinct numbers. The greatest is the version of the records, so every
-     *     later open must pass it, if only as {@link Migration#completed}
-     * @throws IllegalArgumentException also if a record cannot be converted, in which case none was
+     * @param migrations the {@linkplain Migration#step steps} of all releases so far. The greatest
+     *     number is the version of the records, so every later open must pass it, if only as {@link
+     *     Migration#completed}
+     * @throws IllegalArgumentException also if the steps do not fit together, or a record cannot be
+     *     converted. No record has changed then
      * @throws IllegalStateException if the store is read-only and needs a migration
+     */
+    @SuppressWarnings("unchecked") // the store checks the result of each migration by its codec
+    default <K, V> TypedBucket<K, V> bucket(
+            String name,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            List<? extends Index<? super V, ?>> indexes,
+            Migration<?>... migrations) {
+        return bucket(name, keys, values, indexes, List.of((Migration<V>[]) migrations));
+    }
+
+    /**
+     * Like {@link #bucket(String, KeyCodec, Codec, List, Migration...)}, for migrations that all
+     * return the current type.
      */
     default <K, V> TypedBucket<K, V> bucket(
             String name,

@@ -3,70 +3,149 @@ package dev.logkv;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A function that converts the stored records of a typed bucket, for a change that the new codec
- * cannot read by itself. Pass it to {@link LogKV#bucket(String, KeyCodec, Codec, List, List)},
- * which runs it once. Immutable and thread-safe.
+ * A numbered step that converts the stored records of a typed bucket, for a change that the new
+ * codec cannot read by itself. Pass the steps of all releases to {@link LogKV#bucket(String,
+ * KeyCodec, Codec, List, Migration...)}, which runs those that the bucket has not had. Each step
+ * takes its predecessor's result, so a released step is never edited. Immutable and thread-safe.
  *
  * <pre>{@code
  * record ItemV1(String name, double euros) {}
- * record Item(String name, long cents) {}
+ * record ItemV2(String name, long cents) {}
  *
- * Migration<Item> toCents =
- *         Migration.of(
+ * Migration<ItemV2> toCents =
+ *         Migration.step(
  *                 1,
  *                 Codec.ofNamedRecord(MethodHandles.lookup(), ItemV1.class),
- *                 old -> new Item(old.name(), Math.round(100 * old.euros())));
+ *                 Codec.ofNamedRecord(MethodHandles.lookup(), ItemV2.class),
+ *                 old -> new ItemV2(old.name(), Math.round(100 * old.euros())));
  * }</pre>
  *
- * <p>The function is first tried on every record, and the new indexes are built from its results.
- * If either fails, no record has changed, and the old release still opens the bucket. The records
- * are then rewritten in small steps, with their keys and expiries. After a crash, the next open
- * resumes. From the first step on, the bucket refuses the old release and its open handles.
+ * <p>The pending steps are first tried on every record, and the new indexes are built from their
+ * results. If either fails, no record has changed, and the old release still opens the bucket. The
+ * records are then rewritten in small transactions, with their keys and expiries. After a crash,
+ * the next open resumes. Once the trial has succeeded, the bucket refuses the old release and its
+ * open handles.
  *
- * @param <V> the type of the bucket's current values
+ * <p>A function is called several times for each record. It may read other buckets, but the trial
+ * refuses it if it writes to the store, or returns different results for one record.
+ *
+ * @param <V> the type of the records that this migration returns
  */
 public final class Migration<V> {
 
+    /** A function of a key and an old record, with the codecs of its arguments and its result. */
+    private record Converter<V>(
+            @Nullable KeyCodec<?> keys,
+            @Nullable Codec<?> from,
+            @Nullable Codec<V> to,
+            BiFunction<Object, Object, Optional<V>> function) {}
+
+    private static final String NULL_RESULT = "the function of the migration returned null";
+
     private final int number;
-    private final @Nullable Codec<?> oldCodec;
-    private final Function<Object, ? extends V> function;
+    private final int predecessor;
+    private final Converter<V> converter;
+    private final boolean hasVaryingResults;
     private final ProgressListener listener;
+
+    private Migration(int number, Converter<V> converter) {
+        this(number, number - 1, converter, false, ProgressListener.NONE);
+    }
 
     private Migration(
             int number,
-            @Nullable Codec<?> oldCodec,
-            Function<Object, ? extends V> function,
+            int predecessor,
+            Converter<V> converter,
+            boolean hasVaryingResults,
             ProgressListener listener) {
         if (number < 1) {
             throw new IllegalArgumentException("number is " + number + "; must be at least 1");
         }
+        if (predecessor < 0 || predecessor >= number) {
+            throw new IllegalArgumentException(
+                    "predecessor is " + predecessor + "; must be between 0 and " + (number - 1));
+        }
         this.number = number;
-        this.oldCodec = oldCodec;
-        this.function = requireNonNull(function);
+        this.predecessor = predecessor;
+        this.converter = converter;
+        this.hasVaryingResults = hasVaryingResults;
         this.listener = requireNonNull(listener);
     }
 
     /**
-     * Declares a migration.
+     * Declares a step that converts every record.
+     *
+     * @param number 1 for a bucket's first migration, 2 for the next, and so on; see {@link #after}
+     * @param oldCodec reads the records as the last release before this step stored them, with all
+     *     their components
+     * @param newCodec writes the results. The next step's old codec, or else the bucket's codec,
+     *     must be able to read them
+     * @param function returns the new record, never null
+     */
+    public static <O, V> Migration<V> step(
+            int number,
+            Codec<O> oldCodec,
+            Codec<V> newCodec,
+            Function<? super O, ? extends V> function) {
+        return new Migration<>(number, ofValues(oldCodec, requireNonNull(newCodec), function));
+    }
+
+    /**
+     * Declares a step like {@link #step(int, Codec, Codec, Function)} that also sees the key, and
+     * can drop a record.
+     *
+     * @param keyCodec the bucket's key codec
+     * @param function returns the new record, or an empty {@code Optional} to delete the record
+     */
+    @SuppressWarnings("unchecked") // the function receives only what these codecs have decoded
+    public static <K, O, V> Migration<V> step(
+            int number,
+            KeyCodec<K> keyCodec,
+            Codec<O> oldCodec,
+            Codec<V> newCodec,
+            BiFunction<? super K, ? super O, Optional<V>> function) {
+        var untyped = (BiFunction<Object, Object, Optional<V>>) requireNonNull(function);
+        return new Migration<>(
+                number,
+                new Converter<>(
+                        requireNonNull(keyCodec),
+                        requireNonNull(oldCodec),
+                        requireNonNull(newCodec),
+                        untyped));
+    }
+
+    /**
+     * Declares a migration that does not chain; prefer {@link #step}, with which it cannot be
+     * mixed. Only the first such migration that a bucket has not had runs, and the bucket has then
+     * had them all. If that would skip a migration whose old codec reads the current type, the open
+     * is refused. The function may have {@linkplain #withVaryingResults varying results}.
      *
      * @param number 1 for a bucket's first migration, and greater for each later one
      * @param oldCodec reads the records as they were before this migration, with all their
      *     components
-     * @param function returns the <em>current</em> record, even if later migrations exist. It is
-     *     called several times for each record, and must not use the store
+     * @param function returns the <em>current</em> record, so it must be edited whenever a later
+     *     migration is added
      */
-    @SuppressWarnings("unchecked") // the function receives only values of the old codec
     public static <O, V> Migration<V> of(
             int number, Codec<O> oldCodec, Function<? super O, ? extends V> function) {
-        return new Migration<>(
-                number,
-                requireNonNull(oldCodec),
-                (Function<Object, ? extends V>) function,
-                ProgressListener.NONE);
+        return new Migration<V>(number, ofValues(oldCodec, null, function)).withVaryingResults();
+    }
+
+    @SuppressWarnings("unchecked") // the function receives only values of the old codec
+    private static <O, V> Converter<V> ofValues(
+            Codec<O> from, @Nullable Codec<V> to, Function<? super O, ? extends V> function) {
+        requireNonNull(function);
+        return new Converter<>(
+                null,
+                requireNonNull(from),
+                to,
+                (key, old) -> Optional.of(requireNonNull(function.apply((O) old), NULL_RESULT)));
     }
 
     /**
@@ -74,20 +153,39 @@ public final class Migration<V> {
      * are deleted. A bucket that has not had them is refused.
      */
     public static <V> Migration<V> completed(int number) {
-        Function<Object, V> none =
-                old -> {
+        BiFunction<Object, Object, Optional<V>> none =
+                (key, old) -> {
                     throw new IllegalStateException("migration " + number + " has no function");
                 };
-        return new Migration<>(number, null, none, ProgressListener.NONE);
+        return new Migration<>(number, new Converter<>(null, null, null, none));
+    }
+
+    /**
+     * Returns this step with another predecessor than the number before its own, for numbers with
+     * gaps, such as dates. The store needs the predecessor to notice a missing step.
+     *
+     * @param previous the number of the previous migration, or 0 if this is the first
+     */
+    public Migration<V> after(int previous) {
+        return new Migration<>(number, previous, converter, hasVaryingResults, listener);
+    }
+
+    /**
+     * Returns this step for a function that uses random values or the time, so that its results for
+     * one record differ. Any one of them is stored. The function must still drop the same records
+     * each time.
+     */
+    public Migration<V> withVaryingResults() {
+        return new Migration<>(number, predecessor, converter, true, listener);
     }
 
     /**
      * Returns this migration with a progress listener. It counts each record twice: when it is
      * tried, and when it is rewritten. Work on the indexes follows each half, and is not reported.
-     * To pause the migration, throw from it.
+     * All pending steps share these two passes. To pause the migration, throw from it.
      */
     public Migration<V> withProgress(ProgressListener progress) {
-        return new Migration<>(number, oldCodec, function, progress);
+        return new Migration<>(number, predecessor, converter, hasVaryingResults, progress);
     }
 
     /** Returns the number. */
@@ -97,7 +195,27 @@ public final class Migration<V> {
 
     /** Returns the codec of the old records, or null for a {@link #completed} migration. */
     public @Nullable Codec<?> oldCodec() {
-        return oldCodec;
+        return converter.from;
+    }
+
+    /** Returns the codec of the results, or null unless this is a {@link #step}. */
+    public @Nullable Codec<V> newCodec() {
+        return converter.to;
+    }
+
+    /** Returns the key codec, or null unless the function takes the key. */
+    public @Nullable KeyCodec<?> keyCodec() {
+        return converter.keys;
+    }
+
+    /** Returns the number of the migration that this step follows, or 0. */
+    public int predecessor() {
+        return predecessor;
+    }
+
+    /** Returns whether the results for one record may differ. */
+    public boolean hasVaryingResults() {
+        return hasVaryingResults;
     }
 
     /** Returns the progress listener. */
@@ -109,8 +227,20 @@ public final class Migration<V> {
      * Converts a record that {@link #oldCodec} has decoded.
      *
      * @throws ClassCastException if it has another type
+     * @throws IllegalStateException if the function takes the key
      */
     public V apply(Object old) {
-        return requireNonNull(function.apply(old), "the function of the migration returned null");
+        if (converter.keys != null) {
+            throw new IllegalStateException("migration " + number + " needs the key");
+        }
+        return apply("", old).orElseThrow();
+    }
+
+    /**
+     * Converts a record like {@link #apply(Object)}, with its key. The result is empty if the
+     * record is dropped.
+     */
+    public Optional<V> apply(Object key, Object old) {
+        return requireNonNull(converter.function.apply(key, old), NULL_RESULT);
     }
 }

@@ -101,10 +101,12 @@ public interface TypedBucket<K, V> {
     }
 
     /**
-     * Returns an id that this bucket has not returned before, even if its record was deleted since.
-     * Ids ascend from 1, and skip the keys of a bucket whose keys are longs. Taking one is not part
-     * of a transaction, so it causes no conflict, and a rollback or a retry leaves a gap. So does a
-     * restart after transactions have taken ids.
+     * Returns an id that is greater than all earlier ids of this bucket, starting with 1. If the
+     * bucket's key is one {@code long} or {@code int}, the id is also greater than every key that
+     * the bucket has had, even if its record was deleted or has expired. Taking an id is not part
+     * of a transaction, so it causes no conflict. A rollback, a retry or a restart can leave a gap.
+     *
+     * @throws ArithmeticException if the bucket has had the key {@link Long#MAX_VALUE}
      */
     default long nextId() {
         throw new UnsupportedOperationException("nextId");

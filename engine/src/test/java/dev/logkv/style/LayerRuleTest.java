@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +22,28 @@ class LayerRuleTest {
 
         assertThat(sources).isNotEmpty();
         assertThat(sources.stream().flatMap(s -> LayerRule.violations(s).stream())).isEmpty();
+    }
+
+    @Test
+    void classesOfTypedBuckets_haveNoCycle() throws IOException {
+        Path root = JavaSource.projectRoot();
+        var uses = new HashMap<String, Set<String>>();
+        for (JavaSource source :
+                JavaSource.below(
+                        root, root.resolve("engine/src/main/java/dev/logkv/engine/index"))) {
+            String name = source.path().replaceAll(".*\\W(\\w+)\\.java", "$1");
+            var words = new HashSet<>(List.of(source.code().split("\\W+")));
+            words.remove(name);
+            uses.put(name, words);
+        }
+        assertThat(uses).containsKey("IndexPolicy");
+
+        // Removes the classes that use no remaining class, layer by layer.
+        for (int layers = uses.size(); layers > 0; layers--) {
+            uses.values().removeIf(words -> words.stream().noneMatch(uses::containsKey));
+        }
+
+        assertThat(uses.keySet()).isEmpty();
     }
 
     @ParameterizedTest

@@ -26,7 +26,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
      * A run of a migration.
      *
      * @param number the bucket's migration once this is complete
-     * @param function the number of the migration whose function it applies
+     * @param function the number of the first migration whose function it applies
      * @param target the schemas that it writes
      * @param store the id of the store in which it began
      * @param earlier the {@code sequence} of the run before it in that store, or 0

@@ -3,12 +3,16 @@ package dev.logkv.engine.index;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
+import dev.logkv.Expiry;
+import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** What typed buckets need from their store beyond its public API. Thread-safe. */
@@ -39,7 +43,7 @@ public interface Host {
 
     /**
      * Makes a bucket refuse writes through its ordinary handle, or accept them again. A bucket that
-     * this was never called for reports its first write to {@link TypedBuckets#revoke}.
+     * this was never called for reports its first write to {@code TypedBuckets}.
      */
     void refuseWrites(Bucket bucket, boolean refuses);
 
@@ -52,6 +56,53 @@ public interface Host {
     default void write(Consumer<Batch> operations) {
         write(operations, durability());
     }
+
+    /**
+     * Puts one row at once, even from the body of a transaction. Unlike a batch, it does not wait
+     * for a transaction with priority that has read other rows.
+     *
+     * @param usesReserve see {@link Batch#useDeletionReserve}
+     */
+    void putRow(
+            Bucket bucket, byte[] key, byte[] value, boolean usesReserve, Durability durability);
+
+    /**
+     * Puts a value, or deletes the key if the value is null.
+     *
+     * @param precondition runs under the write lock, and throws to prevent the write
+     */
+    void writeIf(
+            Runnable precondition,
+            Bucket bucket,
+            byte[] key,
+            byte @Nullable [] value,
+            @Nullable Instant expiry,
+            Durability durability);
+
+    /** Like {@link Bucket#add}, with a precondition as for {@link #writeIf}. */
+    long addIf(
+            Runnable precondition,
+            Bucket bucket,
+            byte[] key,
+            long delta,
+            Expiry expiry,
+            Durability durability);
+
+    /**
+     * Runs a bulk load, and returns the number of its entries.
+     *
+     * @param installer receives the rest of the load once the source has ended, and runs it
+     */
+    long load(Bucket bucket, Consumer<Load> source, ToLongFunction<LongSupplier> installer);
+
+    /** Reports all later writes through a handle to an observer. It takes no lock. */
+    void observe(Bucket handle, KeyObserver observer);
+
+    /**
+     * Marks the running transaction body as a step of a build or a migration, which may read
+     * outside its transaction.
+     */
+    void enterPass();
 
     /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */
     void defer(Batch batch, Consumer<Transaction> operation);

@@ -1,62 +1,208 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Bucket;
+import dev.logkv.CacheOnly;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.KeyCodec;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
+import dev.logkv.engine.typed.Schema;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The generated ids of a bucket. Each is written to the log before it is returned, so no record
- * outlives a crash without its id. Thread-safe.
+ * Generates the ids of a bucket. Each id is greater than all earlier ids and, if the bucket's keys
+ * are integers, than every key that the bucket has had. Thread-safe.
+ *
+ * <p>After a restart, ids continue above the bucket's id row and above its greatest key. The
+ * invariant is therefore that <em>the row covers each id before it is returned, and each key before
+ * it can disappear</em> by a deletion or an expiry. A key that merely stays costs no write. The row
+ * precedes the writes that it covers in the log, so no crash loses only the row.
  */
-final class Ids {
-
-    private static final long UNKNOWN = -1;
+final class Ids implements KeyObserver {
 
     private static final int AHEAD_MAX = 1023;
 
-    // Guarded by this: the last id that was returned, and the last that was written.
-    private long last = UNKNOWN;
-    private long reserved;
+    private final Host host;
+    private final Bucket records;
 
-    /** How many further ids the next transaction reserves. It grows, so a short run skips few. */
+    private final byte[] rowKey;
+
+    /** The length of a key that is one integer, or 0 if the keys are something else. */
+    private final int keyBytes;
+
+    private final boolean isDescending;
+
+    /** The greatest id or key so far. It includes the stored ones once {@link #isLoaded}. */
+    private final AtomicLong greatest = new AtomicLong();
+
+    /**
+     * The greatest key that a deletion or an expiry has covered. Puts check it too, because a batch
+     * may commit its deletion after a later put.
+     */
+    private final AtomicLong removable = new AtomicLong();
+
+    // Changed only under the monitor: whether the store was read, and the value of the id row.
+    private volatile boolean isLoaded;
+    private volatile long reserved;
+
+    /**
+     * How many further ids the next reservation covers. It grows, so that a short run skips few.
+     */
     private int ahead;
+
+    Ids(Host host, Bucket records, Schema keys) {
+        this.host = host;
+        this.records = host.unguarded(records);
+
+        this.rowKey = Rows.idKey(records.name());
+        Schema inner = keys;
+        boolean isReversed = false;
+        while (inner.parts().size() == 1 && Set.of("key", "reversed").contains(inner.kind())) {
+            isReversed ^= inner.kind().equals("reversed");
+            inner = inner.parts().getFirst();
+        }
+        this.isDescending = isReversed;
+        this.keyBytes =
+                Map.of("long", Long.BYTES, "int", Integer.BYTES).getOrDefault(inner.kind(), 0);
+    }
+
+    boolean hasIntegerKeys() {
+        return keyBytes > 0;
+    }
 
     /**
      * Takes the next id.
      *
-     * @param areKeys whether the bucket's keys are longs, which the ids then skip
-     * @param durability null in a transaction, whose commit makes the id durable. Those reserve
-     *     several ids at once, because a write in their bodies would wait for the fsyncs of others
+     * @param durability null in a transaction, whose commit makes the id durable. Transactions
+     *     reserve several ids at once, because each write in a body would wait for others' fsyncs
      */
-    synchronized long next(BucketIndexes bucket, boolean areKeys, @Nullable Durability durability) {
-        Bucket records = bucket.writable();
-        byte[] row = Rows.idKey(records.name());
-        boolean isFirst = last == UNKNOWN;
-        if (isFirst) {
-            byte[] stored = bucket.types().get(row);
-            last = stored == null ? 0 : Codec.ofLong().decode(stored);
+    synchronized long next(@Nullable Durability durability) {
+        load();
+        long id = greatest.updateAndGet(this::successor);
+        if (durability != null) {
+            save(Math.max(reserved, id), false, durability);
+        } else if (id > reserved) {
+            reserveFrom(id, false);
         }
-        if (areKeys && (isFirst || records.get(KeyCodec.ofLong().encode(last + 1)) != null)) {
-            try (Cursor greatest = records.scan(Range.all().reversed())) {
-                if (greatest.next()) {
-                    last = Math.max(last, KeyCodec.ofLong().decode(greatest.key()));
+        return id;
+    }
+
+    private long successor(long id) {
+        if (id == Long.MAX_VALUE) {
+            throw new ArithmeticException(
+                    "bucket '%s' has no ids left, because it has had the key %s; copy its other records to a new bucket"
+                            .formatted(records.name(), id));
+        }
+        return id + 1;
+    }
+
+    @Override
+    public void beforePut(byte[] key, boolean expires) {
+        if (key.length == keyBytes) {
+            long number = number(key);
+            raise(greatest, number);
+            cover(expires ? number : 0, false);
+        }
+    }
+
+    @Override
+    public void beforeDelete(byte[] first, byte[] last) {
+        byte[] highest = isDescending ? first : last;
+        cover(highest.length == keyBytes ? number(highest) : Long.MAX_VALUE, true);
+    }
+
+    /** Notes that the keys up to a number can disappear, and raises the id row if necessary. */
+    private void cover(long number, boolean isDeletion) {
+        raise(removable, number);
+        if (needsReservation()) {
+            CacheOnly.suspend(() -> reserve(isDeletion));
+        }
+    }
+
+    private boolean needsReservation() {
+        return removable.get() > reserved && (!isLoaded || greatest.get() > reserved);
+    }
+
+    private synchronized void reserve(boolean isDeletion) {
+        try {
+            load();
+        } catch (LogKVException.Corruption e) {
+            return; // a corrupt table must not prevent a deletion; next() still reports it
+        }
+        reserved = Math.max(reserved, storedRow()); // an import may have raised the row
+        if (needsReservation()) {
+            reserveFrom(greatest.get(), isDeletion);
+        }
+    }
+
+    /** Reads the id row and the greatest stored key, unless that was done before. */
+    private void load() {
+        if (isLoaded) {
+            return;
+        }
+        reserved = storedRow();
+        raise(greatest, reserved);
+        if (hasIntegerKeys()) {
+            try (Cursor keys = records.scan(isDescending ? Range.all() : Range.all().reversed())) {
+                while (keys.next()) {
+                    if (keys.key().length == keyBytes) { // a write of bytes may store any key
+                        raise(greatest, number(keys.key()));
+                        break;
+                    }
                 }
             }
         }
-        last = Math.incrementExact(last);
-        if (durability != null || last > reserved) {
-            long next = Math.max(reserved, durability == null ? last + ahead : last);
-            bucket.host()
-                    .write(
-                            batch -> batch.put(bucket.types(), row, Codec.ofLong().encode(next)),
-                            durability == null ? Durability.BUFFERED : durability);
-            reserved = next;
-            ahead = durability == null ? Math.min(2 * ahead + 1, AHEAD_MAX) : ahead;
+        isLoaded = true;
+    }
+
+    /**
+     * Returns the bucket of the id row, or null if a program without typed handles has dropped it.
+     */
+    private @Nullable Bucket types() {
+        Bucket stored = host.db().findBucket(Rows.TYPES);
+        return stored == null ? null : host.unguarded(stored);
+    }
+
+    private long storedRow() {
+        Bucket types = types();
+        byte[] stored = types == null ? null : types.get(rowKey);
+        return stored == null ? 0 : Codec.ofLong().decode(stored);
+    }
+
+    private void reserveFrom(long id, boolean isDeletion) {
+        save(id + Math.min(ahead, Long.MAX_VALUE - id), isDeletion, Durability.BUFFERED);
+        ahead = Math.min(2 * ahead + 1, AHEAD_MAX);
+    }
+
+    /**
+     * Writes the id row. For a deletion, it may use the space that a full disk reserves for those.
+     */
+    private void save(long value, boolean isDeletion, Durability durability) {
+        assert value >= reserved;
+        Bucket types = types();
+        if (types != null) {
+            host.putRow(types, rowKey, Codec.ofLong().encode(value), isDeletion, durability);
         }
-        return last;
+        reserved = value;
+    }
+
+    /** Decodes a key. Descending order inverts all bits of the encoding, and thus of the number. */
+    private long number(byte[] key) {
+        long number =
+                keyBytes == Long.BYTES
+                        ? KeyCodec.ofLong().decode(key)
+                        : KeyCodec.ofInt().decode(key);
+        return isDescending ? ~number : number;
+    }
+
+    private static void raise(AtomicLong maximum, long value) {
+        if (value > maximum.get()) {
+            maximum.accumulateAndGet(value, Math::max);
+        }
     }
 }

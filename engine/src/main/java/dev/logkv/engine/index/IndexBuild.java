@@ -3,32 +3,64 @@ package dev.logkv.engine.index;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Entry;
+import dev.logkv.ProgressListener;
+import dev.logkv.Range;
 import dev.logkv.Transaction;
-import dev.logkv.engine.index.Layout.Live;
 import dev.logkv.engine.index.Rows.IndexRow;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Steps} that fill some of a bucket's indexes online. Not thread-safe. */
 final class IndexBuild implements Steps.Work {
 
-    private final BucketIndexes bucket;
-    private final List<Live> indexes;
+    private final StoredBucket bucket;
+    private final List<ActiveIndex> indexes;
+    private final Steps steps;
+
+    // Estimates for the progress: the records before the first step, and all records.
+    private final long before;
+    private final long total;
 
     /** Whether a record could not be decoded, and was left out. */
     private boolean hasOmitted;
 
-    IndexBuild(BucketIndexes bucket, List<Live> indexes) {
+    /** Prepares a build that continues at the least position that one of the indexes has saved. */
+    IndexBuild(StoredBucket bucket, List<ActiveIndex> indexes) {
         this.bucket = bucket;
         this.indexes = indexes;
+        Map<String, IndexRow> rows = bucket.rows();
+        byte[] start =
+                indexes.stream()
+                        .map(active -> rows.getOrDefault(active.name(), active.row()).next())
+                        .map(next -> next == null ? new byte[0] : next)
+                        .min(Arrays::compareUnsigned)
+                        .orElseThrow();
+        this.steps = new Steps(bucket, start);
+        this.before = bucket.records().estimateCount(Range.to(start));
+        this.total = before + bucket.records().estimateCount(Range.from(start));
+    }
+
+    boolean isDone() {
+        return steps.isDone();
+    }
+
+    void step() {
+        steps.step(this);
+    }
+
+    void report(ProgressListener progress) {
+        long done = before + steps.visited();
+        progress.progress(done, isDone() ? done : Math.max(total, done + 1));
     }
 
     @Override
     public long visit(Transaction transaction, Entry record) {
-        var value = new Upkeep.Value(record.key(), record.value());
+        var value = new RecordValue(record.key(), record.value());
         String problem = value.problem(indexes);
         if (problem == null) {
-            return new Upkeep(bucket, indexes, transaction).index(value, record.expiry());
+            return new IndexedWriter(bucket, indexes, transaction).index(value, record.expiry());
         }
         if (!hasOmitted) {
             hasOmitted = true;
@@ -39,15 +71,15 @@ final class IndexBuild implements Steps.Work {
 
     @Override
     public void save(Transaction transaction, byte @Nullable [] next) {
-        for (Live live : indexes) {
-            byte[] rowKey = bucket.rowKey(live.name());
+        for (ActiveIndex active : indexes) {
+            byte[] rowKey = bucket.rowKey(active.name());
             // The stored row, because a racing write may have revoked its token.
             byte[] stored = requireNonNull(transaction.get(bucket.types(), rowKey));
             IndexRow row = Rows.INDEXES.decode(stored).withNext(next);
             if (hasOmitted) {
-                row = live.declared().stamped(row, false);
+                row = active.declared().fingerprinted(row, false);
             }
-            transaction.put(bucket.types(), rowKey, Rows.INDEXES.encode(row));
+            bucket.putRow(transaction, active.name(), row);
         }
     }
 }

@@ -6,7 +6,6 @@ import dev.logkv.Cursor;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.index.Layout.Live;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,14 +47,14 @@ final class IndexCheck {
      * notices changed code that no schema shows: a codec's function, or a constructor that alters
      * what it gets.
      */
-    static boolean agreesAtEnds(BucketIndexes bucket, Live live) {
-        Range ends = Range.to(live.row().next()).limit(SAMPLE);
+    static boolean agreesAtEnds(StoredBucket bucket, ActiveIndex active) {
+        Range ends = Range.to(active.row().next()).limit(SAMPLE);
         try (Snapshot snapshot = bucket.host().db().snapshot()) {
             for (Range range : List.of(ends, ends.reversed())) {
                 try (Cursor records = snapshot.scan(bucket.records(), range)) {
                     while (records.next()) {
                         if (!agrees(
-                                live,
+                                active,
                                 records.key(),
                                 records.value(),
                                 snapshot.reader(bucket.storedEntries()))) {
@@ -68,28 +67,29 @@ final class IndexCheck {
         return true;
     }
 
-    private static boolean agrees(Live live, byte[] key, byte[] stored, BucketReader entries) {
-        Declared declared = live.declared();
-        var value = new Upkeep.Value(key, stored);
-        if (value.problem(List.of(live)) != null
+    private static boolean agrees(
+            ActiveIndex active, byte[] key, byte[] stored, BucketReader entries) {
+        IndexDeclaration declared = active.declared();
+        var value = new RecordValue(key, stored);
+        if (value.problem(List.of(active)) != null
                 || (!declared.hasFunction() && declared.codecs().isUnaltered(key, stored))) {
             return true;
         }
         return value.termsOfRecord(declared).stream()
-                .map(term -> entries.get(declared.entryKey(live.prefix(), term, key)))
+                .map(term -> entries.get(declared.entryKey(active.prefix(), term, key)))
                 .allMatch(found -> Arrays.equals(found, declared.entryValue(key)));
     }
 
     /** Compares indexes in a snapshot. */
-    IndexCheck(BucketIndexes bucket, Snapshot snapshot, List<Live> all) {
+    IndexCheck(StoredBucket bucket, Snapshot snapshot, List<ActiveIndex> all) {
         if (all.isEmpty()) {
             return;
         }
         Bucket entries = bucket.storedEntries();
         var cursors = new ArrayList<Cursor>();
         try (Cursor records = snapshot.scan(bucket.records(), Range.all())) {
-            for (Live live : all) {
-                cursors.add(snapshot.scan(entries, Range.prefix(live.prefix())));
+            for (ActiveIndex active : all) {
+                cursors.add(snapshot.scan(entries, Range.prefix(active.prefix())));
             }
             // Each cursor has its own time, so ignore what any of them may see as expired.
             Instant now = bucket.host().now();
@@ -113,15 +113,15 @@ final class IndexCheck {
         }
     }
 
-    private List<Sum> required(Cursor records, List<Live> all, Instant now) {
+    private List<Sum> required(Cursor records, List<ActiveIndex> all, Instant now) {
         List<Sum> sums = all.stream().map(ignored -> new Sum()).toList();
         while (next(records, now)) {
             byte[] key = records.key();
-            var value = new Upkeep.Value(key, records.value());
+            var value = new RecordValue(key, records.value());
             String problem = value.problem(all);
             omitted = omitted == null ? problem : omitted;
             for (int i = 0; problem == null && i < all.size(); i++) {
-                Declared declared = all.get(i).declared();
+                IndexDeclaration declared = all.get(i).declared();
                 for (byte[] term : value.termsOfRecord(declared)) {
                     byte[] entryKey = declared.entryKey(all.get(i).prefix(), term, key);
                     sums.get(i).add(entryKey, declared.entryValue(key), records.expiry());

@@ -1,102 +1,151 @@
 package dev.logkv.engine.index;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
 import dev.logkv.Snapshot;
-import dev.logkv.engine.index.Layout.Live;
+import dev.logkv.engine.index.IndexPolicy.Action;
+import dev.logkv.engine.index.IndexPolicy.Evidence;
 import dev.logkv.engine.index.Rows.IndexRow;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a stored index may serve a declaration: it must have seen every write, and have
- * been built from the same values. Thread-safe.
+ * One index of one handle: its declaration, and the {@link Evidence} that the handle has gathered
+ * about the stored index. Each handle has its own evidence, because two handles may declare an
+ * index with different codecs. Thread-safe.
  */
 final class IndexTrust {
 
-    private final BucketIndexes bucket;
+    final IndexDeclaration declared;
+    private final StoredBucket bucket;
     private final Host host;
 
-    /** The last snapshot in which an untrusted index was right: its sequence number by id. */
-    private final Map<Integer, Long> verifiedAt = new ConcurrentHashMap<>();
+    /** The id of the newest stored index that was built or accepted for this declaration. */
+    private final AtomicInteger acceptedId = new AtomicInteger();
 
-    IndexTrust(BucketIndexes bucket, Host host) {
+    /** Whether a sampled record lacked its entry, although the index had the right fingerprint. */
+    private volatile boolean hasFailedSample;
+
+    /** The sequence number of the last snapshot in which a comparison found the index correct. */
+    private volatile long equalAt = -1;
+
+    IndexTrust(StoredBucket bucket, IndexDeclaration declared) {
         this.bucket = bucket;
-        this.host = host;
+        this.host = bucket.host();
+        this.declared = declared;
     }
 
-    /** Returns an index as a view sees it, or null if that has no such index, or a part of it. */
-    @Nullable Live ifBuilt(Declared declared, BucketView<?, ?> view) {
-        Bucket types = host.db().findBucket(TypedBuckets.TYPES);
-        byte[] stored =
-                types == null ? null : view.reader(types).get(bucket.rowKey(declared.name()));
-        IndexRow row = stored == null ? null : Rows.INDEXES.decode(stored);
+    /** Returns the action for a stored index at an open. It samples an index before keeping it. */
+    Action atOpen(@Nullable IndexRow row) {
+        Action action = IndexPolicy.decide(declared, row, host.token(), Evidence.NONE);
+        if (action != Action.KEEP) {
+            return action;
+        }
+        if (!IndexCheck.agreesAtEnds(bucket, new ActiveIndex(declared, requireNonNull(row)))) {
+            hasFailedSample = true;
+            return IndexPolicy.decide(declared, row, host.token(), Evidence.SUSPECT);
+        }
+        accept(row);
+        return Action.KEEP;
+    }
+
+    /** Accepts the index of a layout if writers maintain it with this handle's declaration. */
+    void follow(Layout layout) {
+        ActiveIndex active = layout.find(declared.name());
+        if (active != null && active.declared().equals(declared)) {
+            accept(active.row());
+        }
+    }
+
+    private void accept(IndexRow row) {
+        if (row.id() > acceptedId.get()) { // a snapshot may have an older index
+            acceptedId.accumulateAndGet(row.id(), Math::max);
+        }
+    }
+
+    /**
+     * Returns the index of a layout if it is built and accepted, otherwise null. It does no I/O.
+     */
+    @Nullable ActiveIndex ifAccepted(Layout layout) {
+        ActiveIndex active = layout.find(declared.name());
+        return active != null && active.row().isBuilt() && active.row().id() == acceptedId.get()
+                ? active
+                : null;
+    }
+
+    /** Returns the index as a view sees it, or null if it is absent, unfinished or redefined. */
+    @Nullable ActiveIndex ifBuilt(Function<Bucket, BucketReader> view) {
+        IndexRow row = bucket.row(declared.name(), view);
         return row != null && row.isBuilt() && declared.matches(row)
-                ? new Live(declared, row)
+                ? new ActiveIndex(declared, row)
                 : null;
     }
 
     /**
-     * Returns an index for a query in a snapshot or a transaction.
+     * Returns the index for a query in a snapshot or a transaction. A query cannot rebuild an
+     * index, so it compares every index that the policy would not keep.
      *
-     * @throws IllegalStateException if it is not built, or is wrong
+     * @param given the view's snapshot, or null for a transaction
+     * @throws IllegalStateException if the index is not built, or is wrong
      */
-    Live forQuery(Declared declared, BucketView<?, ?> view) {
-        Live live = ifBuilt(declared, view);
-        if (live == null) {
-            throw new IllegalStateException(bucket.notBuilt(declared));
+    ActiveIndex forQuery(Function<Bucket, BucketReader> view, @Nullable Snapshot given) {
+        ActiveIndex active = ifBuilt(view);
+        if (active == null) {
+            throw new IllegalStateException(notBuilt());
         }
-        int id = live.row().id();
-        boolean hasToken = live.row().hasToken(host.token());
-        Snapshot given = view.snapshot;
-        if (hasToken && (id == declared.trustedId || isSameCode(declared, live.row()))) {
-            declared.trustedId = Math.max(declared.trustedId, id); // a snapshot's may be older
-            return live;
-        }
-        if (given != null && verifiedAt.getOrDefault(id, -1L) == given.sequence()) {
-            return live;
-        }
-        String problem = declared + " may have missed a write";
-        if (given != null || hasToken) {
-            try (Snapshot own = given == null ? host.db().snapshot() : null) {
-                Snapshot snapshot = requireNonNullElse(given, own);
-                problem = new IndexCheck(bucket, snapshot, List.of(live)).problems.get(live.name());
-                if (problem == null && hasToken) {
-                    declared.trustedId = Math.max(declared.trustedId, id);
-                } else if (problem == null) {
-                    verifiedAt.put(id, snapshot.sequence());
-                }
+        IndexRow row = active.row();
+        long token = host.token();
+        if (IndexPolicy.decide(declared, row, token, evidence(row, given)) != Action.KEEP) {
+            // Without the token, a comparison of the current state says nothing about a
+            // transaction's.
+            String problem =
+                    given != null || row.hasToken(token)
+                            ? compare(active, given)
+                            : declared + " may have missed a write";
+            if (problem != null) {
+                throw new IllegalStateException(
+                        problem + "; open the store for writing, and the bucket with this index");
             }
         }
-        if (problem != null) {
-            throw new IllegalStateException(
-                    problem + "; open the store for writing, and the bucket with this index");
+        if (row.hasToken(token)) {
+            accept(row);
         }
-        return live;
+        return active;
     }
 
-    private static boolean isSameCode(Declared declared, IndexRow row) {
-        return declared.isStampOf(row) && !declared.hasFunction() && !declared.hasDisagreed;
+    private Evidence evidence(IndexRow row, @Nullable Snapshot given) {
+        if (given != null && given.sequence() == equalAt) {
+            return Evidence.EQUAL;
+        }
+        if (row.id() == acceptedId.get()) {
+            return Evidence.ACCEPTED;
+        }
+        return hasFailedSample || declared.hasFunction() ? Evidence.SUSPECT : Evidence.NONE;
     }
 
     /**
-     * Returns whether a stored index can serve a declaration without being compared, and notes it.
+     * Compares the index with the records, and returns the difference, or null if there is none.
      */
-    boolean admits(Declared declared, IndexRow row) {
-        if (!declared.matches(row)
-                || !row.hasToken(host.token())
-                || !declared.isStampOf(row)
-                || declared.codecs().isTrial()) { // another function may have built it
-            return false;
+    private @Nullable String compare(ActiveIndex active, @Nullable Snapshot given) {
+        try (Snapshot own = given == null ? host.db().snapshot() : null) {
+            var check = new IndexCheck(bucket, requireNonNullElse(given, own), List.of(active));
+            if (given != null && check.problems.isEmpty()) {
+                equalAt = given.sequence();
+            }
+            return check.problems.get(active.name());
         }
-        if (!IndexCheck.agreesAtEnds(bucket, new Live(declared, row))) {
-            declared.hasDisagreed = true;
-            return false;
-        }
-        declared.trustedId = row.id();
-        return true;
+    }
+
+    /** Returns the message for an index that {@link #ifBuilt} has not found. */
+    String notBuilt() {
+        bucket.checkExists();
+        return declared
+                + " is not built, or was replaced by another version: open the bucket with"
+                + " it in a writable store, and call buildIndexes";
     }
 }

@@ -7,12 +7,14 @@ import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.index.Rows.CodecRow;
+import dev.logkv.engine.typed.Evolution;
 import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Resolution;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.Schemas;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,20 @@ final class RecordCodecs<K, V> {
     /** The last history that {@link #check} has accepted. */
     private volatile @Nullable History accepted;
 
+    /** Migrates a stored value, given its key and its bytes; null unless {@link #isTrial}. */
+    private final @Nullable BiFunction<byte[], byte[], byte @Nullable []> converter;
+
     RecordCodecs(String bucket, KeyCodec<K> keys, Codec<V> values, int migration) {
+        this(bucket, keys, values, migration, null);
+    }
+
+    private RecordCodecs(
+            String bucket,
+            KeyCodec<K> keys,
+            Codec<V> values,
+            int migration,
+            @Nullable BiFunction<byte[], byte[], byte @Nullable []> converter) {
+        this.converter = converter;
         this.bucket = bucket;
         this.keys = requireNonNull(keys);
         this.values = requireNonNull(values);
@@ -55,7 +70,24 @@ final class RecordCodecs<K, V> {
 
     /** Returns whether these codecs convert the records for the trial of a migration. */
     boolean isTrial() {
-        return migration < 0;
+        return converter != null;
+    }
+
+    /**
+     * Returns codecs that read the records from before a migration. Their migration number is
+     * negative, so no other codecs have their fingerprint.
+     */
+    RecordCodecs<K, V> converting(BiFunction<byte[], byte[], byte @Nullable []> function) {
+        return new RecordCodecs<>(bucket, keys, values, -migration, function);
+    }
+
+    /**
+     * Decodes a value, after its conversion if these codecs have one. Returns null if that drops
+     * it.
+     */
+    @Nullable V decodeConverted(byte[] key, byte[] stored) {
+        byte[] value = converter == null ? stored : converter.apply(key, stored);
+        return value == null ? null : decode(key, value);
     }
 
     CodecRow row() {
@@ -69,9 +101,9 @@ final class RecordCodecs<K, V> {
     }
 
     /**
-     * Notes what other handles of the bucket have recorded.
+     * Checks these codecs against the bucket's history, which another handle may have changed.
      *
-     * @throws IllegalStateException if one has migrated the records
+     * @throws IllegalStateException if another handle has migrated the records
      */
     @SuppressWarnings("ReferenceEquality") // a change replaces the object
     void check(@Nullable History history) {
@@ -87,6 +119,55 @@ final class RecordCodecs<K, V> {
             mayHaveUnknown = true;
         }
         accepted = history;
+    }
+
+    /** Refuses these codecs if they would misread a schema that may be stored. */
+    void checkReads(History history) {
+        String ofKeys = Evolution.ofKeys(keySchema, history.keys());
+        String ofValues = Evolution.ofValues(valueSchema, history.values(), history.has(row()));
+        // The union has only the newest name of a position.
+        for (CodecRow earlier : history.schemas()) {
+            if (ofValues == null) {
+                ofValues = Evolution.ofValues(valueSchema, Schema.parse(earlier.values()), true);
+            }
+        }
+        if (ofKeys != null || ofValues != null) {
+            throw new IllegalArgumentException(
+                    "%s, or %s: bucket '%s' has %s, but was opened with %s"
+                            .formatted(
+                                    ofKeys != null ? ofKeys : ofValues,
+                                    ofKeys != null
+                                            ? "copy the records to a new bucket"
+                                            : "pass a Migration",
+                                    bucket,
+                                    history.current().plain(),
+                                    row().plain()));
+        }
+    }
+
+    /** Refuses a stored key that the key codec could not find again. */
+    void checkKey(byte[] key) {
+        if (!Arrays.equals(keys.encode(keys.decode(key)), key)) {
+            throw new IllegalArgumentException(
+                    "the key codec does not encode the decoded key back to the stored bytes");
+        }
+    }
+
+    /** Returns the exception for an open that cannot read or migrate a record. */
+    IllegalArgumentException refusal(
+            String verb, byte[] key, boolean isFirst, String detail, RuntimeException cause) {
+        return new IllegalArgumentException(
+                "cannot %s %s record %s of bucket '%s'%s: %s. Change the program so that it reads this record, by its codecs or by a Migration, or else replace or delete the record"
+                        .formatted(
+                                verb,
+                                isFirst ? "the first" : "the",
+                                show(key),
+                                bucket,
+                                detail,
+                                cause instanceof IllegalArgumentException
+                                        ? cause.getMessage()
+                                        : cause),
+                cause);
     }
 
     /** Returns whether a write must read the old record, to {@link #keep} parts of it. */

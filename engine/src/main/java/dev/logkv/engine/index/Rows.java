@@ -15,11 +15,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of the bucket {@value TypedBuckets#TYPES}: for each typed bucket, one row with its
- * codecs, its {@link History}, its last generated id, and one row for each of its indexes. On disk:
- * never change them.
+ * The entries of the bucket {@value #TYPES}: for each typed bucket, one row with its codecs, its
+ * history, its greatest id, and one row for each of its indexes. On disk: never change them.
  */
 public final class Rows {
+
+    /** The bucket of the rows. On disk: never rename. */
+    public static final String TYPES = ".types";
+
+    /** The bucket of all index entries. On disk: never rename. */
+    static final String ENTRIES = ".indexes";
 
     /**
      * The schemas of a bucket's codecs.
@@ -99,7 +104,7 @@ public final class Rows {
 
     private Rows() {}
 
-    /** Has no index name, so that release 045537da ignores the row. */
+    /** Returns the key of a history. It has no index name, so release 045537da ignores the row. */
     static byte[] historyKey(String bucket) {
         return key(bucket + "\0history", "");
     }

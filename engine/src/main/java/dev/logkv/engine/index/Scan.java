@@ -10,7 +10,6 @@ import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.TypedEntry;
 import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.index.Layout.Live;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +45,7 @@ final class Scan<K, V> implements AutoCloseable {
     private record Hit(byte[] entryKey, byte[] key, @Nullable Instant expiry) {}
 
     private final RecordCodecs<K, V> codecs;
-    private final @Nullable Declared index;
+    private final @Nullable IndexDeclaration index;
     private final Conditions<V> conditions;
     private final @Nullable Transaction transaction;
     private final BucketReader records;
@@ -73,17 +72,22 @@ final class Scan<K, V> implements AutoCloseable {
     /**
      * Starts a scan.
      *
-     * @param index null to scan the records themselves
+     * @param trust the index, or null to scan the records themselves
      * @param range keys of records, or of index entries without the prefix of their index
      */
     @SuppressWarnings("ReferenceEquality") // a change of the index replaces the object
-    Scan(BucketView<K, V> view, @Nullable Declared index, Range range, Conditions<V> conditions) {
-        BucketIndexes bucket = view.bucket;
+    Scan(
+            BucketAccess<K, V> view,
+            @Nullable IndexTrust trust,
+            Range range,
+            Conditions<V> conditions) {
+        this.index = trust == null ? null : trust.declared;
+        StoredBucket bucket = view.bucket;
         view.codecs.check(bucket.history());
         boolean needsSnapshot = index != null && view.isCurrent();
-        Live before = index != null && needsSnapshot ? bucket.ifTrusted(index) : null;
+        ActiveIndex before = trust != null && needsSnapshot ? view.ifAccepted(trust) : null;
         this.codecs = view.codecs;
-        this.index = index;
+
         this.conditions = conditions;
         this.left = range.limit();
         this.transaction = view.transaction;
@@ -91,18 +95,16 @@ final class Scan<K, V> implements AutoCloseable {
         this.writesAtStart = writes();
         this.own = needsSnapshot ? bucket.host().db().snapshot() : null;
         try {
-            BucketView<K, V> at = own == null ? view : view.in(own);
+            BucketAccess<K, V> at = own == null ? view : view.in(own);
             records = at.reader(bucket.records());
-            if (index == null) {
+            if (trust == null) {
                 prefix = new byte[0];
                 cursor = records.scan(conditions.isEmpty() ? range : range.limit(Long.MAX_VALUE));
             } else {
-                boolean isSame = before != null && before == bucket.ifTrusted(index);
-                Live live = isSame ? requireNonNull(before) : bucket.trust.forQuery(index, at);
-                if (transaction != null) {
-                    bucket.checkNotRebuilt(live, transaction);
-                }
-                prefix = live.prefix();
+                boolean isSame = before != null && before == view.ifAccepted(trust);
+                ActiveIndex active = isSame ? requireNonNull(before) : at.forQuery(trust);
+
+                prefix = active.prefix();
                 cursor = at.reader(bucket.storedEntries()).scan(within(prefix, range));
             }
         } catch (RuntimeException | Error e) {
@@ -185,7 +187,7 @@ final class Scan<K, V> implements AutoCloseable {
         return earlier != null && earlier != hash;
     }
 
-    private boolean nextHit(Declared declared) {
+    private boolean nextHit(IndexDeclaration declared) {
         if (++current < hits.size()) {
             return true;
         }
@@ -203,13 +205,13 @@ final class Scan<K, V> implements AutoCloseable {
         return !keys.isEmpty();
     }
 
-    private Hit hit(Declared declared) {
+    private Hit hit(IndexDeclaration declared) {
         byte[] entryKey = cursor.key();
         return new Hit(entryKey, declared.recordKey(entryKey, cursor.value()), cursor.expiry());
     }
 
     /** Decodes the record of the current entry, and returns whether it still has this entry. */
-    private boolean follow(Declared declared) {
+    private boolean follow(IndexDeclaration declared) {
         Hit hit = hits.get(current);
         if (stored.get(current) != null) {
             try {

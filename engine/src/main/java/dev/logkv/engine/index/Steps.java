@@ -1,11 +1,12 @@
 package dev.logkv.engine.index;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.Entry;
 import dev.logkv.LogKVException;
-import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
 import java.util.Arrays;
@@ -40,7 +41,14 @@ final class Steps {
 
     private final Host host;
     private final Bucket records;
-    private final Work work;
+
+    /** The key at which the pass ends, exclusive. */
+    private final byte[] end;
+
+    /** The key at which the next step starts, or null after the last step. */
+    private byte @Nullable [] position;
+
+    private long visitedInAll;
 
     /** The number of records in a step. It doubles after a commit, and halves at each attempt. */
     private int stepRecords = RECORDS_MAX;
@@ -48,42 +56,36 @@ final class Steps {
     /** The number of records that the last attempt has visited. */
     private int visited;
 
-    Steps(BucketIndexes bucket, Work work) {
+    Steps(StoredBucket bucket, byte[] start) {
         this.host = bucket.host();
         this.records = bucket.records();
-        this.work = work;
+        this.position = start;
+        Entry last = bucket.writable().last();
+        this.end = last == null ? start : Arrays.copyOf(last.key(), last.key().length + 1);
     }
 
-    /**
-     * Visits the records from a key on.
-     *
-     * @param finish runs after the last step, before the listener learns of it
-     */
-    void run(byte[] start, ProgressListener progress, Runnable finish) {
-        Entry last = records.last();
-        byte[] end = last == null ? start : Arrays.copyOf(last.key(), last.key().length + 1);
-        long done = records.estimateCount(Range.to(start));
-        long total = done + records.estimateCount(Range.from(start));
-        progress.progress(done, total);
-        byte[] next = commitStep(Range.of(start, end));
-        while (next != null) {
-            done += visited;
-            progress.progress(done, Math.max(total, done + 1));
-            next = commitStep(Range.of(next, end));
-        }
-        finish.run();
-        progress.progress(done + visited, done + visited);
+    boolean isDone() {
+        return position == null;
     }
 
-    private byte @Nullable [] commitStep(Range rest) {
+    /** Returns the number of records that the completed steps have visited. */
+    long visited() {
+        return visitedInAll;
+    }
+
+    /** Runs and commits the next step. */
+    void step(Work work) {
+        Range rest = Range.of(requireNonNull(position), end);
         stepRecords = Math.min(4 * stepRecords, 2 * RECORDS_MAX);
         Transaction.Body<byte @Nullable [], RuntimeException> body =
                 transaction ->
                         host.<byte @Nullable []>ignoringExpiry(
-                                transaction, () -> step(transaction, rest));
+                                transaction, () -> attempt(work, transaction, rest));
         for (int failures = 1; ; failures++) {
             try {
-                return host.db().transact(body, Durability.BUFFERED);
+                position = host.db().transact(body, Durability.BUFFERED);
+                visitedInAll += visited;
+                return;
             } catch (LogKVException.Conflict e) {
                 if (failures == FAILURES_MAX) {
                     throw e;
@@ -93,7 +95,8 @@ final class Steps {
     }
 
     /** Runs a step, and returns the key at which the next one starts, or null. */
-    private byte @Nullable [] step(Transaction transaction, Range rest) {
+    private byte @Nullable [] attempt(Work work, Transaction transaction, Range rest) {
+        host.enterPass();
         stepRecords = Math.max(1, stepRecords / 2);
         byte[] next = null;
         long bytes = 0;

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
 /** The implementation of {@link Query}: a range of encoded keys or terms. Immutable. */
 final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
-    private final BucketView<K, V> view;
+    private final BucketAccess<K, V> view;
 
-    /** Null if the query is in the order of the records' keys. */
-    private final @Nullable Declared index;
+    // The index and its declaration, or null if the query is in the order of the records' keys.
+    private final @Nullable IndexTrust trust;
+    private final @Nullable IndexDeclaration index;
 
     private final Range range;
     private final Conditions<V> conditions;
@@ -44,19 +45,20 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     private final Ends ends;
 
-    ViewQuery(BucketView<K, V> view, @Nullable Declared index) {
-        this(view, index, Range.all(), new Conditions<>(null, null), null, new Ends(null, null));
+    ViewQuery(BucketAccess<K, V> view, @Nullable IndexTrust trust) {
+        this(view, trust, Range.all(), new Conditions<>(null, null), null, new Ends(null, null));
     }
 
     private ViewQuery(
-            BucketView<K, V> view,
-            @Nullable Declared index,
+            BucketAccess<K, V> view,
+            @Nullable IndexTrust trust,
             Range range,
             Conditions<V> conditions,
             byte @Nullable [] position,
             Ends ends) {
         this.view = view;
-        this.index = index;
+        this.trust = trust;
+        this.index = trust == null ? null : trust.declared;
         this.range = range;
         this.conditions = conditions;
         this.position = position;
@@ -166,13 +168,13 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                                         conditions.ofKey(),
                                         key -> accepts.test(order().compare(key, inexact))),
                                 conditions.ofValue());
-        return new ViewQuery<>(view, index, range, all, position, both);
+        return new ViewQuery<>(view, trust, range, all, position, both);
     }
 
     @Override
     public Query<Q, K, V> filter(Predicate<? super V> condition) {
         var all = new Conditions<V>(conditions.ofKey(), and(conditions.ofValue(), condition::test));
-        return new ViewQuery<>(view, index, range, all, position, ends);
+        return new ViewQuery<>(view, trust, range, all, position, ends);
     }
 
     private static <T> Predicate<T> and(@Nullable Predicate<T> first, Predicate<T> second) {
@@ -208,13 +210,13 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     }
 
     private ViewQuery<Q, K, V> with(Range other) {
-        return new ViewQuery<>(view, index, other, conditions, position, ends);
+        return new ViewQuery<>(view, trust, other, conditions, position, ends);
     }
 
     @Override
     public Query<Q, K, V> after(@Nullable String text) {
         if (text == null) {
-            return new ViewQuery<>(view, index, range, conditions, null, ends);
+            return new ViewQuery<>(view, trust, range, conditions, null, ends);
         }
         String problem = "'" + text + "' is not the position of a page of this bucket and index";
         String tag = tag();
@@ -224,7 +226,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         try {
             return new ViewQuery<>(
                     view,
-                    index,
+                    trust,
                     range,
                     conditions,
                     Base64.getUrlDecoder().decode(text.substring(tag.length())),
@@ -238,7 +240,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
      * Returns the start of this query's positions, which tells them from those of another order.
      */
     private String tag() {
-        int hash = List.of(view.name(), index == null ? "" : index.name()).hashCode();
+        int hash = List.of(view.bucket.name(), index == null ? "" : index.name()).hashCode();
         return HexFormat.of().toHexDigits(hash);
     }
 
@@ -246,8 +248,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return position == null ? range : range.after(position);
     }
 
-    private Scan<K, V> open(BucketView<K, V> where) {
-        return new Scan<>(where, index, range(), conditions);
+    private Scan<K, V> open(BucketAccess<K, V> where) {
+        return new Scan<>(where, trust, range(), conditions);
     }
 
     @Override
@@ -292,7 +294,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     @Override
     public @Nullable TypedEntry<K, V> first() {
         try (Scan<K, V> scan =
-                new Scan<>(view, index, range().limit(Math.min(1, range.limit())), conditions)) {
+                new Scan<>(view, trust, range().limit(Math.min(1, range.limit())), conditions)) {
             return scan.next() ? scan.entry() : null;
         }
     }
@@ -302,7 +304,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return countIn(view);
     }
 
-    private long countIn(BucketView<K, V> where) {
+    private long countIn(BucketAccess<K, V> where) {
         try (Scan<K, V> scan = open(where)) {
             return scan.count();
         }
@@ -337,11 +339,11 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     @Override
     public @Nullable TypedEntry<K, V> takeFirst() {
         return view.<@Nullable TypedEntry<K, V>>update(
-                upkeep -> {
-                    try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
+                writer -> {
+                    try (Scan<K, V> scan = open(view.in(writer.transaction()))) {
                         TypedEntry<K, V> first = scan.next() ? scan.entry() : null;
                         if (first != null) {
-                            upkeep.deleteAll(List.of(scan.encodedKey()));
+                            writer.deleteAll(List.of(scan.encodedKey()));
                         }
                         return first;
                     }
@@ -350,32 +352,32 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public void delete() {
-        view.write(true, upkeep -> delete(upkeep, false));
+        view.write(true, writer -> delete(writer, false));
     }
 
     @Override
     public long deleteAndCount() {
-        return view.update(view.ignoringExpiry(upkeep -> delete(upkeep, true)));
+        return view.update(view.ignoringExpiry(writer -> delete(writer, true)));
     }
 
-    private long delete(Upkeep upkeep, boolean counts) {
+    private long delete(IndexedWriter writer, boolean counts) {
         Range keys = range();
         boolean isRange =
                 index == null
                         && conditions.isEmpty()
                         && keys.limit() == Long.MAX_VALUE
-                        && (!upkeep.hasIndexes() || (keys.from() == null && keys.to() == null));
+                        && (!writer.hasIndexes() || (keys.from() == null && keys.to() == null));
         if (!isRange) {
-            return upkeep.deleteAll(selectedKeys(upkeep));
+            return writer.deleteAll(selectedKeys(writer));
         }
-        long count = counts ? countIn(view.in(upkeep.transaction())) : 0;
-        upkeep.deleteRange(keys);
+        long count = counts ? countIn(view.in(writer.transaction())) : 0;
+        writer.deleteRange(keys);
         return count;
     }
 
-    private List<byte[]> selectedKeys(Upkeep upkeep) {
+    private List<byte[]> selectedKeys(IndexedWriter writer) {
         var found = new ArrayList<byte[]>();
-        try (Scan<K, V> scan = open(view.in(upkeep.transaction()))) {
+        try (Scan<K, V> scan = open(view.in(writer.transaction()))) {
             while (scan.next()) {
                 found.add(scan.encodedKey());
             }
@@ -396,18 +398,18 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                 while (step.size() < Steps.RECORDS_MAX && (hasMore = scan.next())) {
                     step.add(scan.encodedKey());
                 }
-                count += view.update(view.ignoringExpiry(upkeep -> deleteStep(upkeep, step)));
+                count += view.update(view.ignoringExpiry(writer -> deleteStep(writer, step)));
             }
         }
         return count;
     }
 
-    private long deleteStep(Upkeep upkeep, List<byte[]> keys) {
-        return upkeep.deleteAll(keys.stream().filter(key -> isStillSelected(upkeep, key)).toList());
+    private long deleteStep(IndexedWriter writer, List<byte[]> keys) {
+        return writer.deleteAll(keys.stream().filter(key -> isStillSelected(writer, key)).toList());
     }
 
-    private boolean isStillSelected(Upkeep upkeep, byte[] key) {
-        Entry stored = upkeep.entry(key);
+    private boolean isStillSelected(IndexedWriter writer, byte[] key) {
+        Entry stored = writer.entry(key);
         Predicate<V> condition = conditions.ofValue();
         if (stored == null || (index == null && condition == null)) {
             return stored != null;

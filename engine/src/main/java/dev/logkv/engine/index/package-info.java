@@ -3,11 +3,8 @@
  * entries of their bucket. Two internal buckets hold the rest: {@code .types} describes codecs and
  * indexes, and {@code .indexes} has the index entries. See docs/format/typed-buckets.md.
  *
- * <p>{@code Opening} opens a bucket and decides about changed codecs, {@code Conversion} runs a
- * migration, {@code BucketView} and {@code ViewQuery} implement the API, {@code Upkeep} writes a
- * record with its index entries, {@code BucketIndexes} decides which indexes exist, and {@code
- * IndexTrust} which can be trusted. {@code Host} is the little that they need from the store beyond
- * its API.
+ * <p>docs/internals/typed-buckets.md follows a put and an open through this package, and lists its
+ * layers.
  */
 @NullMarked
 package dev.logkv.engine.index;

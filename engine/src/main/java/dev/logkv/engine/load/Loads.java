@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +88,19 @@ public final class Loads {
      * @param bucket the bucket id
      * @param listener receives the progress of merging unsorted input
      * @param before called right before the entries become visible; throws to abort the load
+     * @param finisher receives the merge and the installation once the source has ended, and runs
+     *     them
      * @return the number of entries stored
      */
     public <X extends Exception> long load(
-            int bucket, LoadInput.Source<X> source, ProgressListener listener, Runnable before)
+            int bucket,
+            LoadInput.Source<X> source,
+            ProgressListener listener,
+            Runnable before,
+            ToLongFunction<LongSupplier> finisher)
             throws X {
         try {
-            return run(bucket, source, listener, before);
+            return run(bucket, source, listener, before, finisher);
         } catch (LogKVException.OutOfSpace e) {
             measures.writeRefused(); // counted here, since several steps of one load may fail
             throw e;
@@ -100,7 +108,11 @@ public final class Loads {
     }
 
     private <X extends Exception> long run(
-            int bucket, LoadInput.Source<X> source, ProgressListener listener, Runnable before)
+            int bucket,
+            LoadInput.Source<X> source,
+            ProgressListener listener,
+            Runnable before,
+            ToLongFunction<LongSupplier> finisher)
             throws X {
         OpenLoad load = open();
         try {
@@ -113,7 +125,8 @@ public final class Loads {
                 load.settle(); // before the buffers are freed
                 input.close();
             }
-            return finish(load, new MergeProgress(listener, health), before);
+            return finisher.applyAsLong(
+                    () -> finish(load, new MergeProgress(listener, health), before));
         } finally {
             close(load);
         }

@@ -93,65 +93,56 @@ final class BatchBuilder implements Batch {
 
     @Override
     public Batch put(byte[] key, byte[] value) {
-        return add(OperationKind.PUT, CatalogLayout.DEFAULT_ID, key, value, Operation.NEVER);
+        return add(OperationKind.PUT, null, key, value, Operation.NEVER);
     }
 
     @Override
     public Batch put(byte[] key, byte[] value, Duration timeToLive) {
-        return addExpiring(
-                CatalogLayout.DEFAULT_ID,
-                key,
-                value,
-                Arguments.expiryMillis(timeToLive, clock.millis()));
+        return addExpiring(null, key, value, Arguments.expiryMillis(timeToLive, clock.millis()));
     }
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value) {
-        return add(OperationKind.PUT, idOf(bucket), key, value, Operation.NEVER);
+        return add(OperationKind.PUT, enlist(bucket), key, value, Operation.NEVER);
     }
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value, Duration timeToLive) {
         return addExpiring(
-                idOf(bucket), key, value, Arguments.expiryMillis(timeToLive, clock.millis()));
+                enlist(bucket), key, value, Arguments.expiryMillis(timeToLive, clock.millis()));
     }
 
     @Override
     public Batch put(byte[] key, byte[] value, Instant expiry) {
-        return addExpiring(CatalogLayout.DEFAULT_ID, key, value, Arguments.expiryMillis(expiry));
+        return addExpiring(null, key, value, Arguments.expiryMillis(expiry));
     }
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value, Instant expiry) {
-        return addExpiring(idOf(bucket), key, value, Arguments.expiryMillis(expiry));
+        return addExpiring(enlist(bucket), key, value, Arguments.expiryMillis(expiry));
     }
 
     @Override
     public Batch delete(byte[] key) {
-        return add(
-                OperationKind.DELETE,
-                CatalogLayout.DEFAULT_ID,
-                key,
-                Mutation.NO_VALUE,
-                Operation.NEVER);
+        return add(OperationKind.DELETE, null, key, Mutation.NO_VALUE, Operation.NEVER);
     }
 
     @Override
     public Batch delete(Bucket bucket, byte[] key) {
-        return add(OperationKind.DELETE, idOf(bucket), key, Mutation.NO_VALUE, Operation.NEVER);
+        return add(OperationKind.DELETE, enlist(bucket), key, Mutation.NO_VALUE, Operation.NEVER);
     }
 
     @Override
     public Batch deleteRange(Range range) {
-        return deleteRange(CatalogLayout.DEFAULT_ID, range);
+        return addDeletion(null, range);
     }
 
     @Override
     public Batch deleteRange(Bucket bucket, Range range) {
-        return deleteRange(idOf(bucket), range);
+        return addDeletion(enlist(bucket), range);
     }
 
-    private Batch deleteRange(int bucket, Range range) {
+    private Batch addDeletion(@Nullable StoreBucket bucket, Range range) {
         Arguments.checkDeletable(range);
         return Arguments.isEmpty(range)
                 ? this
@@ -181,18 +172,30 @@ final class BatchBuilder implements Batch {
         return this;
     }
 
-    private int idOf(Bucket bucket) {
+    /** Adds a bucket to those that must be writable when the batch is written. */
+    private StoreBucket enlist(Bucket bucket) {
         StoreBucket own = StoreBucket.of(bucket, store);
         own.checkWritable();
         synchronized (lock) {
             checkNotFinished();
             buckets = with(buckets, own);
         }
-        return own.id();
+        return own;
     }
 
-    private Batch addExpiring(int bucket, byte[] key, byte[] value, long expiryMillis) {
+    private Batch addExpiring(
+            @Nullable StoreBucket bucket, byte[] key, byte[] value, long expiryMillis) {
         return add(OperationKind.PUT_EXPIRING, bucket, key, value, expiryMillis);
+    }
+
+    /** Adds an operation to a bucket, or for null to the default bucket. */
+    private Batch add(
+            byte kind, @Nullable StoreBucket bucket, byte[] key, byte[] value, long expiryMillis) {
+        if (bucket == null) {
+            return add(kind, CatalogLayout.DEFAULT_ID, key, value, expiryMillis);
+        }
+        bucket.announce(kind, key, value);
+        return add(kind, bucket.id(), key, value, expiryMillis);
     }
 
     /** Adds an operation to any bucket, including the catalog. */

@@ -26,6 +26,7 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.fs.MemoryFileSystem;
+import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.index.TypedBuckets;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
@@ -72,7 +73,7 @@ final class Store extends StoreBucket implements LogKV {
         this.transactions = new Transactions(parts);
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
-        StaticInitializers.run(reader == null && catalog.find(TypedBuckets.TYPES) != null);
+        StaticInitializers.run(reader == null && catalog.find(Rows.TYPES) != null);
         this.closer = new StoreCloser(parts, reader, feeds::close); // last: it must be closed
     }
 

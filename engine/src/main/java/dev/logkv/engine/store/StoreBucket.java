@@ -17,6 +17,7 @@ import dev.logkv.Range;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.index.KeyObserver;
 import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.task.Events;
@@ -36,7 +37,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +93,11 @@ class StoreBucket implements Bucket {
     private volatile Access access;
 
     private @Nullable StoreBucket unguarded;
+
+    /**
+     * Null unless this is a typed bucket with integer keys, which its generated ids must exceed.
+     */
+    private volatile @Nullable KeyObserver observer;
 
     StoreBucket(StoreParts parts, String name, int id, @Nullable StoreTypes types) {
         this.types = types;
@@ -175,6 +183,23 @@ class StoreBucket implements Bucket {
         }
     }
 
+    void observe(KeyObserver next) {
+        observer = next;
+    }
+
+    /** Reports an operation to the observer, before the operation is written. */
+    void announce(byte kind, byte[] key, byte[] value) {
+        KeyObserver present = observer;
+        if (present == null) {
+            return;
+        }
+        if (OperationKind.isDeletion(kind)) {
+            present.beforeDelete(key, kind == OperationKind.DELETE_RANGE ? value : key);
+        } else {
+            present.beforePut(key, kind == OperationKind.PUT_EXPIRING);
+        }
+    }
+
     void checkWritable() {
         if (dropping) {
             throw droppedException();
@@ -188,7 +213,7 @@ class StoreBucket implements Bucket {
         if (access == Access.REPORTED) {
             synchronized (guard) {
                 if (access == Access.REPORTED) {
-                    requireNonNull(types).beforeFirstWrite(name);
+                    requireNonNull(types).beforeFirstWrite(this);
                     access = Access.FREE;
                 }
             }
@@ -276,14 +301,42 @@ class StoreBucket implements Bucket {
             Arguments.checkValue(value);
         }
         if (transacting.get() != null) {
-            throw TransactionScope.refusal();
+            throw transacting.refusal();
         }
         checkWritable();
         append(kind, key, value, expiryMillis, durability);
     }
 
+    /** See {@link dev.logkv.engine.index.Host#writeIf}. */
+    void writeIf(
+            Runnable precondition,
+            byte[] key,
+            byte @Nullable [] next,
+            @Nullable Instant expiry,
+            Durability durability) {
+        byte kind = next == null ? OperationKind.DELETE : putKind(expiry != null);
+        byte[] value = next == null ? Mutation.NO_VALUE : next;
+        long expiryMillis = expiry == null ? Operation.NEVER : Arguments.expiryMillis(expiry);
+        Arguments.checkKey(key);
+        Arguments.checkValue(value);
+        transacting.check();
+        checkWritable();
+        announce(kind, key, value);
+        groupCommit.write(
+                new Mutation.Single(
+                        kind, id, key.clone(), value, expiryMillis, kind, precondition::run),
+                durability);
+    }
+
+    private static byte putKind(boolean expires) {
+        return expires ? OperationKind.PUT_EXPIRING : OperationKind.PUT;
+    }
+
     private void append(
             byte kind, byte[] key, byte[] value, long expiryMillis, Durability durability) {
+        if (observer != null) {
+            announce(kind, key, value);
+        }
         if (durability == Durability.BUFFERED) {
             writePath.write(kind, id, key, value, expiryMillis);
         } else {
@@ -298,9 +351,21 @@ class StoreBucket implements Bucket {
     @Override
     public <X extends Exception> long load(Load.Source<X> source, ProgressListener progress)
             throws X {
+        return load(source, progress, LongSupplier::getAsLong);
+    }
+
+    /** See {@link dev.logkv.engine.index.Host#load}. */
+    <X extends Exception> long load(
+            Load.Source<X> source, ProgressListener progress, ToLongFunction<LongSupplier> finisher)
+            throws X {
         transacting.check();
         checkWritable();
-        return loads.load(id, input -> StoreLoad.run(input, source), progress, this::checkWritable);
+        return loads.load(
+                id,
+                input -> StoreLoad.run(this, input, source),
+                progress,
+                this::checkWritable,
+                finisher);
     }
 
     @Override
@@ -332,6 +397,7 @@ class StoreBucket implements Bucket {
         boolean[] isSet = {false};
         update(
                 key,
+                next == null,
                 expiry,
                 durability,
                 present -> {
@@ -371,7 +437,7 @@ class StoreBucket implements Bucket {
             byte[] key, byte[] value, Expiry expiry, Durability durability) {
         Arguments.checkValue(value);
         byte[] copy = value.clone();
-        return update(key, expiry, durability, present -> present == null ? copy : present)
+        return update(key, false, expiry, durability, present -> present == null ? copy : present)
                 .present();
     }
 
@@ -392,12 +458,20 @@ class StoreBucket implements Bucket {
 
     @Override
     public long add(byte[] key, long delta, Expiry expiry, Durability durability) {
+        return addIf(() -> {}, key, delta, expiry, durability);
+    }
+
+    /** See {@link dev.logkv.engine.index.Host#addIf}. */
+    long addIf(
+            Runnable precondition, byte[] key, long delta, Expiry expiry, Durability durability) {
         long[] sum = {0};
         update(
                 key,
+                false,
                 expiry,
                 durability,
                 present -> {
+                    precondition.run();
                     sum[0] = Math.addExact(Arguments.counter(present), delta);
                     return ByteBuffer.allocate(Long.BYTES).putLong(sum[0]).array();
                 });
@@ -462,6 +536,10 @@ class StoreBucket implements Bucket {
     }
 
     private @Nullable Entry take(Range range, Predicate<Entry> condition, Durability durability) {
+        announce(
+                OperationKind.DELETE_RANGE,
+                Arguments.lowerBound(range),
+                Arguments.upperBound(range));
         Take take = new Take(verified, this::checkWritable, id, range, condition);
         groupCommit.write(take, durability);
         return take.taken();
@@ -473,10 +551,15 @@ class StoreBucket implements Bucket {
         return readPath.estimateCount(id, range);
     }
 
-    private Update update(byte[] key, Expiry expiry, Durability durability, Update.Rule rule) {
+    private Update update(
+            byte[] key, boolean deletes, Expiry expiry, Durability durability, Update.Rule rule) {
         Arguments.checkKey(key);
         transacting.check();
         checkWritable();
+        announce(
+                deletes ? OperationKind.DELETE : putKind(!expiry.equals(Expiry.never())),
+                key,
+                Mutation.NO_VALUE);
         // Read first, so that any disk I/O happens before the write lock is taken.
         readPath.get(id, key, ReadPath.LATEST);
         Update.ExpiryRule expiryRule =

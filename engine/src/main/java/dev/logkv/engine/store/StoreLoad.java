@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Load;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.load.LoadInput;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class StoreLoad implements Load {
      */
     private final Object lock = new Object();
 
+    private final StoreBucket bucket;
     private final LoadInput input;
 
     /** A scratch array for each key length. */
@@ -33,13 +35,15 @@ final class StoreLoad implements Load {
      */
     private @Nullable Throwable failure;
 
-    private StoreLoad(LoadInput input) {
+    private StoreLoad(StoreBucket bucket, LoadInput input) {
+        this.bucket = bucket;
         this.input = input;
     }
 
     /** Runs a source. Once this returns or throws, no thread of the source touches the input. */
-    static <X extends Exception> void run(LoadInput input, Source<X> source) throws X {
-        StoreLoad load = new StoreLoad(input);
+    static <X extends Exception> void run(StoreBucket bucket, LoadInput input, Source<X> source)
+            throws X {
+        StoreLoad load = new StoreLoad(bucket, input);
         try {
             source.putAll(load);
         } finally {
@@ -60,6 +64,8 @@ final class StoreLoad implements Load {
         Arguments.checkKey(key);
         Arguments.checkValue(value);
         long expiryMillis = expiry == null ? Operation.NEVER : Arguments.expiryMillis(expiry);
+        bucket.announce(
+                expiry == null ? OperationKind.PUT : OperationKind.PUT_EXPIRING, key, value);
         synchronized (lock) {
             checkUsable();
             try {

@@ -4,10 +4,17 @@ import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.CacheOnly;
 import dev.logkv.Durability;
+import dev.logkv.Expiry;
+import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
 import dev.logkv.Transaction;
+import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.index.Host;
+import dev.logkv.engine.index.KeyObserver;
+import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.index.TypedBuckets;
 import dev.logkv.engine.version.TokenFile;
 import dev.logkv.engine.write.Faults;
@@ -16,7 +23,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the typed buckets to their store. Thread-safe. */
@@ -42,20 +51,20 @@ final class StoreTypes implements Host {
     }
 
     /** Called before the first write through a bucket's ordinary handle. */
-    void beforeFirstWrite(String bucket) {
-        if (isForReading() || db.findBucket(TypedBuckets.TYPES) == null) {
+    void beforeFirstWrite(Bucket bucket) {
+        if (isForReading() || db.findBucket(Rows.TYPES) == null) {
             return;
         }
-        if (TypedBuckets.isInternal(bucket)) {
+        if (TypedBuckets.isInternal(bucket.name())) {
             deleteToken(); // the write may store a row that has it
         } else {
             CacheOnly.suspend(
                     () -> {
-                        if (buckets.revoke(bucket)) {
+                        if (buckets.beforeFirstWrite(bucket)) {
                             parts.events()
                                     .warn(
                                             "a write to '%s' bypasses its indexes. The application rebuilds them at its next start, which fails if the write violates an index",
-                                            bucket);
+                                            bucket.name());
                         }
                     });
         }
@@ -130,12 +139,16 @@ final class StoreTypes implements Host {
 
     @Override
     public void refuseWrites(Bucket bucket, boolean refuses) {
-        StoreBucket.of(bucket, parts.writePath()).refuseWrites(refuses);
+        own(bucket).refuseWrites(refuses);
     }
 
     @Override
     public Bucket unguarded(Bucket bucket) {
-        return StoreBucket.of(bucket, parts.writePath()).unguarded(parts);
+        return own(bucket).unguarded(parts);
+    }
+
+    private StoreBucket own(Bucket bucket) {
+        return StoreBucket.of(bucket, parts.writePath());
     }
 
     @Override
@@ -146,6 +159,60 @@ final class StoreTypes implements Host {
         if (mutation.operations() > 0) {
             parts.groupCommit().write(mutation, durability);
         }
+    }
+
+    @Override
+    public void putRow(
+            Bucket bucket, byte[] key, byte[] value, boolean usesReserve, Durability durability) {
+        StoreBucket rows = own(bucket);
+        byte space = usesReserve ? OperationKind.DELETE : OperationKind.PUT;
+        var put =
+                new Mutation.Single(
+                        OperationKind.PUT,
+                        rows.id(),
+                        key,
+                        value,
+                        Operation.NEVER,
+                        space,
+                        rows::checkWritable);
+        parts.groupCommit().write(put, durability);
+    }
+
+    @Override
+    public void writeIf(
+            Runnable precondition,
+            Bucket bucket,
+            byte[] key,
+            byte @Nullable [] value,
+            @Nullable Instant expiry,
+            Durability durability) {
+        own(bucket).writeIf(precondition, key, value, expiry, durability);
+    }
+
+    @Override
+    public long addIf(
+            Runnable precondition,
+            Bucket bucket,
+            byte[] key,
+            long delta,
+            Expiry expiry,
+            Durability durability) {
+        return own(bucket).addIf(precondition, key, delta, expiry, durability);
+    }
+
+    @Override
+    public long load(Bucket bucket, Consumer<Load> source, ToLongFunction<LongSupplier> installer) {
+        return own(bucket).load(source::accept, ProgressListener.NONE, installer);
+    }
+
+    @Override
+    public void observe(Bucket handle, KeyObserver observer) {
+        own(handle).observe(observer);
+    }
+
+    @Override
+    public void enterPass() {
+        parts.isolation().scope().set(TransactionScope.CallbackKind.PASS);
     }
 
     @Override

@@ -19,7 +19,12 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
         /** The body of {@code transact}, which should read through its transaction. */
         BODY,
         /** The function of {@code compute}, which has no transaction to read through. */
-        FUNCTION
+        FUNCTION,
+        /**
+         * A migration or an index function in a pass over a bucket, which has no transaction
+         * either.
+         */
+        PASS
     }
 
     /** A power of two, large enough that running threads rarely share a stripe. */
@@ -99,7 +104,11 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     }
 
     /** Returns the exception for a direct write from inside a callback. */
-    static IllegalStateException refusal() {
+    IllegalStateException refusal() {
+        if (get() == CallbackKind.PASS) {
+            return new IllegalStateException(
+                    "a migration or an index function must not write to the store: write before or after the bucket is opened");
+        }
         return new IllegalStateException(
                 "cannot write to the store directly inside transact or compute: write"
                         + " through the transaction passed to the body, or after the call"

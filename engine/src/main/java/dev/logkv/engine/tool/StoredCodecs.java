@@ -3,7 +3,7 @@ package dev.logkv.engine.tool;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.engine.index.History;
-import dev.logkv.engine.index.TypedBuckets;
+import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaCodec;
@@ -32,7 +32,7 @@ public final class StoredCodecs {
      */
     public static @Nullable StoredCodecs of(LogKV db, String bucket) {
         // Most stores have no typed bucket, and loading the history's codecs slows a short command.
-        Bucket types = bucket.isEmpty() ? null : db.findBucket(TypedBuckets.TYPES);
+        Bucket types = bucket.isEmpty() ? null : db.findBucket(Rows.TYPES);
         History history = types == null ? null : History.read(types, bucket);
         if (history != null && history.isMigrating()) {
             throw new IllegalStateException(

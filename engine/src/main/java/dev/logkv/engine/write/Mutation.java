@@ -67,12 +67,24 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
     }
 
     /** One put or delete. The arrays belong to the caller, which blocks until the write is done. */
-    record Single(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis)
+    record Single(
+            byte kind,
+            int bucket,
+            byte[] key,
+            byte[] value,
+            long expiryMillis,
+            byte spaceKind,
+            Precondition precondition)
             implements Mutation {
+
+        /** Creates an unconditional write. If it races with a bucket drop, it precedes the drop. */
+        public Single(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
+            this(kind, bucket, key, value, expiryMillis, kind, () -> {});
+        }
 
         @Override
         public void check(long sequence) {
-            // A put that races with a bucket drop is ordered before the drop.
+            precondition.check();
         }
 
         @Override
@@ -83,11 +95,6 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
         @Override
         public int operations() {
             return 1;
-        }
-
-        @Override
-        public byte spaceKind() {
-            return kind;
         }
 
         @Override

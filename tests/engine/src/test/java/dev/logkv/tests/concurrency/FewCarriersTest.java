@@ -11,8 +11,10 @@ import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.TypedBucket;
+import dev.logkv.TypedEntry;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Effort;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,7 +115,13 @@ final class FewCarriersTest {
                                 .withDurability(Durability.SYNC)
                                 .put((long) number, "a");
                 case 6 -> { // adds an index while other threads write without one
-                    typed(turn, List.of(BY_VALUE)).put((long) number, "a");
+                    if (turn % 3 == 0) {
+                        index(number);
+                    } else {
+                        synchronized (this) {
+                            index(number);
+                        }
+                    }
                 }
                 case 7 -> {
                     if (turn % 2 == 0) {
@@ -127,6 +136,23 @@ final class FewCarriersTest {
                 default -> administer(turn, key, directory);
             }
             return number;
+        }
+
+        private void index(int number) {
+            int turn = number / KINDS;
+            TypedBucket<Long, String> typed = typed(turn, List.of(BY_VALUE));
+            // Outside the application's monitor, a callback may lose its carrier.
+            ProgressListener yielding = (done, total) -> Thread.yield();
+            switch (turn % 100 < 10 ? turn / 100 % 4 : -1) {
+                case 0 ->
+                        typed.load(
+                                Stream.of(new TypedEntry<>((long) number, "a"))
+                                        .peek(entry -> Thread.yield()));
+                case 1 -> typed.rebuildIndexes(yielding);
+                case 2 -> typed.buildIndexes(yielding);
+                default -> {}
+            }
+            typed.put((long) number, "a");
         }
 
         /** Races for the first open of a bucket, and for the next id. */

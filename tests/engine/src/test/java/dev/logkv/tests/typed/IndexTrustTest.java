@@ -36,6 +36,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -450,6 +452,58 @@ class IndexTrustTest {
         assertThat(reports.getFirst().getFirst()).isGreaterThan(MANY / 2);
         assertThat(reports.getLast()).containsExactly((long) MANY, (long) MANY);
         assertThat(resumed.verifyIndexes()).isEmpty();
+    }
+
+    @Test
+    void build_whoseIndexIsReplacedBetweenTwoSteps_startsAgain() {
+        db.bucket("many", KEYS, VALUES).load(Users.numbered(MANY));
+        var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
+        var replaced = new ArrayList<TypedBucket<Integer, User>>();
+
+        many.buildIndexes(
+                (done, ignored) -> {
+                    if (done > 0 && replaced.isEmpty()) {
+                        replaced.add(
+                                CompletableFuture.supplyAsync(
+                                                () ->
+                                                        db.bucket(
+                                                                "many",
+                                                                KEYS,
+                                                                VALUES,
+                                                                List.of(
+                                                                        BY_EMAIL.version(2)
+                                                                                .deferred())))
+                                        .join());
+                    }
+                });
+
+        assertThat(replaced.getFirst().verifyIndexes()).isEmpty();
+    }
+
+    /**
+     * A put reads the clock after it has chosen to write directly, and before it takes the write
+     * lock.
+     */
+    @ParameterizedTest
+    @EnumSource
+    void directPut_overtakenByTheFirstIndex_isIndexed(Durability durability) {
+        var isArmed = new AtomicBoolean();
+        Thread writer = Thread.currentThread();
+        InstantSource clock =
+                () -> {
+                    if (Thread.currentThread().equals(writer) && isArmed.getAndSet(false)) {
+                        users = Users.open(db, ALL);
+                    }
+                    return Instant.now();
+                };
+        db.close();
+        db = LogKV.inMemory(Users.small().expiryClock(clock).build());
+        var plain = Users.open(db, List.of()).withDurability(durability);
+        isArmed.set(true);
+
+        plain.put(1, user("ada"), Expiry.after(Duration.ofDays(1)));
+
+        assertThat(users.get(BY_EMAIL, "ada")).isEqualTo(user("ada"));
     }
 
     private static void cancelIf(boolean condition) {

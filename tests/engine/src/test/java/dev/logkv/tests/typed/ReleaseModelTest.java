@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
  * Deploys random releases of a program on one store, with writes, migrations and crashes between
  * them. The model keeps each record as facts, whatever their components are called. A release that
  * opens must read every fact that it has a component for, and one that is refused must change
- * nothing.
+ * nothing. A second test compares an installation that skips releases with one that takes each.
  */
 @Tag("slow")
 @Tag("core")
@@ -135,7 +136,12 @@ class ReleaseModelTest {
     @Test
     void randomReleases_neverReadAWrongValue() {
         LoggedMessages.containing(
-                "'things'", () -> Seeds.run(20_261_231L, Budget.start(1), this::run));
+                "'things'",
+                () ->
+                        Seeds.run(
+                                20_261_231L,
+                                Budget.start(1),
+                                seed -> run(seed, this::takeReleases)));
 
         if (Seeds.areFixed()) {
             assertThat(reached)
@@ -143,7 +149,108 @@ class ReleaseModelTest {
         }
     }
 
-    private void run(long seed) {
+    @Test
+    void skippedReleases_endWithTheDataOfAnInstallationThatTookEachOne() {
+        LoggedMessages.containing(
+                "'things'",
+                () ->
+                        Seeds.run(
+                                20_270_101L,
+                                Budget.start(1),
+                                seed -> run(seed, this::skipReleases)));
+
+        if (Seeds.areFixed()) {
+            assertThat(reached).contains("chained", "dropped", "changed after a step");
+        }
+    }
+
+    /**
+     * Ships the releases that a reference installation accepts. The simulated one skips most of
+     * them.
+     */
+    private void skipReleases() {
+        try (LogKV reference = LogKV.inMemory(Users.small().build())) {
+            reference.bucket("things", KeyCodec.ofInt(), codec(release));
+            for (int round = 0; round < STEPS / 10; round++) {
+                var mirror =
+                        reference.bucket(
+                                "things", KeyCodec.ofInt(), codec(release), List.of(), migrations);
+                for (int key = round == 0 ? 600 : 4;
+                        key > 0;
+                        key--) { // at first, enough for two transactions
+                    Record value = build(release, component -> anyValue(component.getType()));
+                    Expiry expiry = random.nextBoolean() ? Expiry.at(EXPIRY) : Expiry.never();
+                    mirror.put(key, value, expiry);
+                    bucket.put(key, value, expiry);
+                }
+                int had = migrations.size();
+                for (int skipped = random.nextInt(6); skipped >= 0; skipped--) {
+                    ship(reference);
+                    if (random.nextInt(4) == 0) { // an upgrade that a crash may interrupt
+                        db.sync();
+                        environment.losePower(
+                                db,
+                                () -> open(release, migrations),
+                                random.nextInt(12),
+                                random.nextInt(4));
+                        db = environment.open();
+                        had = migrations.size();
+                    }
+                }
+                db.close();
+                db = environment.open();
+                open(release, migrations);
+
+                assertThat(entries(db, "things")).isEqualTo(entries(reference, "things"));
+                assertThat(bucket.verifyIndexes()).isEmpty();
+                reached.add(migrations.size() > had + 1 ? "chained" : "single");
+            }
+        }
+    }
+
+    /**
+     * Makes a random release the newest, with or without a new step, unless the reference refuses
+     * it.
+     */
+    private void ship(LogKV reference) {
+        Class<? extends Record> next = anyRelease();
+        var steps = new ArrayList<>(migrations);
+        int number = steps.size() + 1;
+        if (random.nextBoolean()) {
+            steps.add(
+                    Migration.step(
+                            number,
+                            KeyCodec.ofInt(),
+                            codec(release),
+                            codec(next),
+                            (key, old) -> convert(number, key, old, next)));
+        }
+        try {
+            reference.bucket("things", KeyCodec.ofInt(), codec(next), List.of(), steps);
+        } catch (IllegalArgumentException refusal) {
+            return;
+        }
+        if (number > 1 && steps.size() < number && next != release) {
+            reached.add("changed after a step");
+        }
+        release = next;
+        migrations = steps;
+    }
+
+    /**
+     * Drops some records, and changes the others so that a missing or reordered step is noticed.
+     */
+    private Optional<Record> convert(
+            int number, int key, Record old, Class<? extends Record> type) {
+        var facts = new HashMap<String, Object>();
+        collect(old, facts);
+        long count = (31 * (Long) facts.getOrDefault("count", 0L) + number + key) % 997;
+        facts.put("count", count);
+        reached.add(count % 3 == 0 ? "dropped" : "converted");
+        return count % 3 == 0 ? Optional.empty() : Optional.of(fromFacts(type, facts));
+    }
+
+    private void run(long seed, Runnable scenario) {
         random = new SplittableRandom(seed);
         for (boolean named : List.of(true, false)) {
             isNamed = named;
@@ -160,11 +267,15 @@ class ReleaseModelTest {
             model.clear();
             migrations = List.of();
             open(Base.class, migrations);
-            for (int step = 0; step < STEPS; step++) {
-                step();
-            }
+            scenario.run();
             db.close();
             environment.close();
+        }
+    }
+
+    private void takeReleases() {
+        for (int step = 0; step < STEPS; step++) {
+            step();
         }
     }
 
@@ -201,12 +312,12 @@ class ReleaseModelTest {
             db = environment.open();
         }
         Class<? extends Record> running = release;
-        List<Entry> recorded = entries(".types");
+        List<Entry> recorded = entries(db, ".types");
         try {
             open(next, migrations);
         } catch (IllegalArgumentException refusal) {
             reached.add("refused");
-            assertThat(entries(".types")).as("after %s", refusal).isEqualTo(recorded);
+            assertThat(entries(db, ".types")).as("after %s", refusal).isEqualTo(recorded);
             open(running, migrations);
         }
         compare();
@@ -255,7 +366,7 @@ class ReleaseModelTest {
                 };
         int number = migrations.isEmpty() ? 1 : migrations.getFirst().number() + 1;
         List<Migration<Record>> next = List.of(Migration.of(number, codec(from), convert));
-        List<Entry> records = entries("things");
+        List<Entry> records = entries(db, "things");
         db.sync();
         Runnable attempt =
                 () -> {
@@ -291,7 +402,7 @@ class ReleaseModelTest {
             open(to, next);
         } catch (IllegalArgumentException refusal) {
             reached.add("refused migration");
-            assertThat(entries("things")).isEqualTo(records);
+            assertThat(entries(db, "things")).isEqualTo(records);
             open(from, migrations);
             compare();
             return;
@@ -348,7 +459,7 @@ class ReleaseModelTest {
         }
     }
 
-    private List<Entry> entries(String name) {
+    private static List<Entry> entries(LogKV db, String name) {
         var entries = new ArrayList<Entry>();
         try (Cursor cursor = db.bucket(name).scan(Range.all())) {
             while (cursor.next()) {

@@ -108,9 +108,17 @@ class TypedFormatTest {
         }
     }
 
+    /**
+     * The release of the listing wrote no id row for the expiring user. That row has the same
+     * format, and its write advances the sequence number that the migration records.
+     */
     @Test
     void entries_areThoseOfTheGoldenListing() throws IOException {
-        assertThat(write(store)).isEqualTo(Files.readAllLines(ENTRIES));
+        var expected = new ArrayList<>(Files.readAllLines(ENTRIES));
+        expected.add(14, ".types 7573657273010169640000 0000000000000002 null");
+        expected.set(7, expected.get(7).replace("8000000000000024", "8000000000000025"));
+
+        assertThat(write(store)).isEqualTo(expected);
     }
 
     @Test

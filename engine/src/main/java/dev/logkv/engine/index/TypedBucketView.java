@@ -3,8 +3,6 @@ package dev.logkv.engine.index;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Batch;
-import dev.logkv.Bucket;
-import dev.logkv.BucketReader;
 import dev.logkv.Change;
 import dev.logkv.ChangeBatch;
 import dev.logkv.Codec;
@@ -20,83 +18,53 @@ import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
 import dev.logkv.TypedChange;
 import dev.logkv.TypedEntry;
-import dev.logkv.engine.index.Layout.Live;
-import dev.logkv.engine.index.Upkeep.Value;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link TypedBucket} and of all its views. Thread-safe. */
-final class BucketView<K, V> implements TypedBucket<K, V> {
+final class TypedBucketView<K, V> implements TypedBucket<K, V> {
 
-    final BucketIndexes bucket;
-    final RecordCodecs<K, V> codecs;
-    private final List<Declared> indexes;
+    private final BucketAccess<K, V> access;
+    private final StoredBucket bucket;
+    private final RecordCodecs<K, V> codecs;
+    private final List<IndexTrust> indexes;
 
-    /** Reads what was written before the bucket's last migration; null if that was not passed. */
+    /**
+     * Reads the changes from before the bucket's last migration; null if its function was not
+     * passed.
+     */
     private final @Nullable RecordCodecs<K, V> converting;
 
-    // What this view reads or writes through. At most one is not null.
-    final @Nullable Snapshot snapshot;
-    final @Nullable Transaction transaction;
-    private final @Nullable Batch batch;
-
     private final Expiry expiry;
-    private final Durability durability;
 
-    /** Whether this view has enlisted its transaction. Guarded by the lock of that. */
-    private boolean isEnlisted;
-
-    BucketView(
-            BucketIndexes bucket,
-            RecordCodecs<K, V> codecs,
-            List<Declared> indexes,
-            @Nullable RecordCodecs<K, V> converting) {
-        this.bucket = bucket;
-        this.codecs = codecs;
+    TypedBucketView(
+            BucketAccess<K, V> access,
+            List<IndexTrust> indexes,
+            @Nullable RecordCodecs<K, V> converting,
+            Expiry expiry) {
+        this.access = access;
+        this.bucket = access.bucket;
+        this.codecs = access.codecs;
         this.indexes = indexes;
         this.converting = converting;
-        this.snapshot = null;
-        this.transaction = null;
-        this.batch = null;
-        this.expiry = Expiry.never();
-        this.durability = bucket.host().durability();
-    }
-
-    /** Creates a view, through a snapshot, a batch, which may be a transaction, or neither. */
-    private BucketView(
-            BucketView<K, V> other,
-            @Nullable Snapshot snapshot,
-            @Nullable Batch batch,
-            Expiry expiry,
-            Durability durability) {
-        this.bucket = other.bucket;
-        this.codecs = other.codecs;
-        this.indexes = other.indexes;
-        this.converting = other.converting;
-        this.snapshot = snapshot;
-        this.transaction = batch instanceof Transaction given ? given : null;
-        this.batch = transaction == null ? batch : null;
         this.expiry = requireNonNull(expiry);
-        this.durability = requireNonNull(durability);
     }
 
     @Override
     public String name() {
-        return bucket.records().name();
+        return bucket.name();
     }
 
     @Override
     public @Nullable V get(K key) {
         byte[] encoded = encode(key);
-        byte[] value = reader(bucket.records()).get(encoded);
+        byte[] value = access.reader(bucket.records()).get(encoded);
         return value == null ? null : decode(encoded, value);
     }
 
@@ -107,22 +75,23 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     @SuppressWarnings("ReferenceEquality") // a change of the index replaces the object
     public <I> @Nullable V get(Index<? super V, I> index, I indexKey) {
-        Declared declared = declared(index);
+        IndexTrust trust = find(index);
+        IndexDeclaration declared = trust.declared;
         if (!index.isUnique()) {
             throw new IllegalArgumentException(
                     declared + " is not unique; use query(index).equalTo(key)");
         }
-        boolean isCurrent = isCurrent();
-        Live live = isCurrent ? bucket.ifTrusted(declared) : bucket.trust.forQuery(declared, this);
+        boolean isCurrent = access.isCurrent();
+        ActiveIndex active = isCurrent ? access.ifAccepted(trust) : access.forQuery(trust);
         byte[] term = declared.term(requireNonNull(indexKey));
-        if (live != null && declared.fits(term, term)) {
+        if (active != null && declared.fits(term, term)) {
             byte[] key =
-                    reader(bucket.storedEntries())
-                            .get(declared.entryKey(live.prefix(), term, term));
-            if (key == null && (!isCurrent || bucket.ifTrusted(declared) == live)) {
+                    access.reader(bucket.storedEntries())
+                            .get(declared.entryKey(active.prefix(), term, term));
+            if (key == null && (!isCurrent || access.ifAccepted(trust) == active)) {
                 return null;
             }
-            byte[] stored = key == null ? null : reader(bucket.records()).get(key);
+            byte[] stored = key == null ? null : access.reader(bucket.records()).get(key);
             V value = key == null || stored == null ? null : decode(key, stored);
             if (value != null && declared.hasKey(value, indexKey, term)) {
                 return value;
@@ -134,7 +103,7 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public @Nullable TypedEntry<K, V> entry(K key) {
-        Entry found = reader(bucket.records()).entry(encode(key));
+        Entry found = access.reader(bucket.records()).entry(encode(key));
         return found == null
                 ? null
                 : new TypedEntry<>(
@@ -151,18 +120,18 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public Query<K, K, V> query() {
-        return new ViewQuery<>(this, null);
+        return new ViewQuery<>(access, null);
     }
 
     @Override
     public <I> Query<I, K, V> query(Index<? super V, I> index) {
-        return new ViewQuery<>(this, declared(index));
+        return new ViewQuery<>(access, find(index));
     }
 
-    private Declared declared(Index<?, ?> index) {
-        for (Declared declared : indexes) {
-            if (declared.index().equals(index)) {
-                return declared;
+    private IndexTrust find(Index<?, ?> index) {
+        for (IndexTrust each : indexes) {
+            if (each.declared.index().equals(index)) {
+                return each;
             }
         }
         throw new IllegalArgumentException(
@@ -173,51 +142,53 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public void put(K key, V value) {
         byte[] encoded = encode(key);
-        Value next = Value.of(codecs, encoded, requireNonNull(value, "value"));
-        if (batch != null) { // the caller may change its objects before the batch is written
+        RecordValue next = RecordValue.of(codecs, encoded, requireNonNull(value, "value"));
+        if (access.batch != null) { // the caller may change its objects before the batch is written
             byte[] copy = encoded.clone();
-            store(copy, new Value(copy, next.bytes().clone()));
-        } else if (!isCurrent()
-                || keepsExpiry()
-                || directly(() -> putDirectly(encoded, next)) == null) {
+            store(copy, new RecordValue(copy, next.bytes().clone()));
+        } else if (keepsExpiry() || !writeDirectly(encoded, next.bytes())) {
             store(encoded, next);
         }
     }
 
-    /** Returns null if the put needs the old record after all. */
-    private @Nullable Boolean putDirectly(byte[] key, Value next) {
-        if (codecs.mayHaveUnknown()) {
-            return null;
-        }
-        Instant until = expiryAfter(null);
-        if (until == null) {
-            bucket.writable().put(key, next.bytes(), durability);
-        } else {
-            bucket.writable().put(key, next.bytes(), until, durability);
-        }
-        return true;
+    /** Puts or deletes a record without a transaction, and returns false if it needs one. */
+    private boolean writeDirectly(byte[] key, byte @Nullable [] value) {
+        Function<Runnable, Boolean> write =
+                precondition -> {
+                    Instant until = value == null ? null : expiryAfter(null);
+                    bucket.host()
+                            .writeIf(
+                                    precondition,
+                                    bucket.writable(),
+                                    key,
+                                    value,
+                                    until,
+                                    access.durability);
+                    return true;
+                };
+        return access.writeDirectly(write) != null;
     }
 
-    private void store(byte[] key, Value next) {
-        write(
+    private void store(byte[] key, RecordValue next) {
+        access.write(
                 !keepsExpiry(),
-                upkeep -> {
+                writer -> {
                     boolean needsOld =
-                            upkeep.hasIndexes() || keepsExpiry() || codecs.mayHaveUnknown();
-                    replace(upkeep, key, needsOld ? upkeep.entry(key) : null, next);
+                            writer.hasIndexes() || keepsExpiry() || codecs.mayHaveUnknown();
+                    replace(writer, key, needsOld ? writer.entry(key) : null, next);
                 });
     }
 
     @Override
     public K insert(V value) {
-        if (!hasLongKeys()) {
+        if (!codecs.keySchema.kind().equals("long")) {
             throw new UnsupportedOperationException(
                     "the keys of bucket '%s' are not longs: make a key from nextId(), and use put"
                             .formatted(name()));
         }
         while (true) { // another thread may put the same key
             K key = codecs.keys.decode(KeyCodec.ofLong().encode(nextId(Durability.BUFFERED)));
-            if (batch != null) {
+            if (access.batch != null) {
                 put(key, value);
                 return key;
             }
@@ -229,40 +200,25 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public long nextId() {
-        return nextId(durability);
+        return nextId(access.durability);
     }
 
     private long nextId(Durability ofId) {
-        if (snapshot != null) {
-            throw snapshotWritten();
+        if (access.snapshot != null) {
+            throw BucketAccess.snapshotWritten();
         }
-        return bucket.nextId(hasLongKeys(), transaction == null ? ofId : null);
-    }
-
-    private boolean hasLongKeys() {
-        return codecs.keySchema.kind().equals("long");
+        bucket.checkWritable();
+        Ids ids = bucket.system.ids(bucket.records());
+        bucket.checkExists();
+        return requireNonNull(ids).next(access.transaction == null ? ofId : null);
     }
 
     @Override
     public void delete(K key) {
-        byte[] encoded = batch == null ? encode(key) : encode(key).clone();
-        if (batch != null || !isCurrent() || directly(() -> deleteDirectly(encoded)) == null) {
-            write(true, upkeep -> upkeep.deleteAll(List.of(encoded)));
+        byte[] encoded = access.batch == null ? encode(key) : encode(key).clone();
+        if (!writeDirectly(encoded, null)) {
+            access.write(true, writer -> writer.deleteAll(List.of(encoded)));
         }
-    }
-
-    private boolean deleteDirectly(byte[] key) {
-        bucket.writable().delete(key, durability);
-        return true;
-    }
-
-    /** Runs a write without a transaction and returns its result, or null if it needs one. */
-    private <R> @Nullable R directly(Supplier<@Nullable R> write) {
-        return bucket.writeDirectly(
-                () -> {
-                    codecs.check(bucket.history());
-                    return write.get();
-                });
     }
 
     private boolean keepsExpiry() {
@@ -278,12 +234,12 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         byte[] encoded = encode(key);
-        Value next = Value.of(codecs, encoded, requireNonNull(value, "value"));
-        return this.<@Nullable V>update(
-                upkeep -> {
-                    Entry old = upkeep.entry(encoded);
+        RecordValue next = RecordValue.of(codecs, encoded, requireNonNull(value, "value"));
+        return access.<@Nullable V>update(
+                writer -> {
+                    Entry old = writer.entry(encoded);
                     if (old == null) {
-                        replace(upkeep, encoded, null, next);
+                        replace(writer, encoded, null, next);
                     }
                     return valueOf(old);
                 });
@@ -293,9 +249,9 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     public boolean compareAndSet(K key, @Nullable V expected, @Nullable V next) {
         byte[] encoded = encode(key);
         byte[] wanted = expected == null ? null : codecs.values.encode(expected);
-        return update(
-                upkeep -> {
-                    Entry old = upkeep.entry(encoded);
+        return access.update(
+                writer -> {
+                    Entry old = writer.entry(encoded);
                     V present =
                             valueOf(old); // encoded again, since another class may have written it
                     if (!Arrays.equals(
@@ -303,10 +259,10 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                         return false;
                     }
                     replace(
-                            upkeep,
+                            writer,
                             encoded,
                             old,
-                            next == null ? null : Value.of(codecs, encoded, next));
+                            next == null ? null : RecordValue.of(codecs, encoded, next));
                     return true;
                 });
     }
@@ -314,38 +270,39 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
         byte[] encoded = encode(key);
-        return this.<@Nullable V>update(
-                upkeep -> {
-                    Entry old = upkeep.entry(encoded);
-                    int writes = upkeep.transaction().count();
+        return access.<@Nullable V>update(
+                writer -> {
+                    Entry old = writer.entry(encoded);
+                    int writes = writer.transaction().count();
                     // A copy, because a value may share its bytes, and the function may change it.
                     V next =
                             function.apply(
                                     old == null
                                             ? null
                                             : codecs.decode(encoded, old.value().clone()));
-                    if (upkeep.transaction().count() != writes) {
+                    if (writer.transaction().count() != writes) {
                         throw new IllegalStateException(
                                 "the function of compute must not write to the transaction");
                     }
                     replace(
-                            upkeep,
+                            writer,
                             encoded,
                             old,
-                            next == null ? null : Value.of(codecs, encoded, next));
+                            next == null ? null : RecordValue.of(codecs, encoded, next));
                     return next;
                 });
     }
 
-    private void replace(Upkeep upkeep, byte[] key, @Nullable Entry old, @Nullable Value next) {
+    private void replace(
+            IndexedWriter writer, byte[] key, @Nullable Entry old, @Nullable RecordValue next) {
         if (old != null && next != null && codecs.mayHaveUnknown()) {
-            upkeep.replace(
+            writer.replace(
                     key,
                     old,
-                    new Value(key, codecs.keep(key, old.value(), next.bytes())),
+                    new RecordValue(key, codecs.keep(key, old.value(), next.bytes())),
                     expiryAfter(old));
         } else if (old != null || next != null) {
-            upkeep.replace(key, old, next, expiryAfter(old));
+            writer.replace(key, old, next, expiryAfter(old));
         }
     }
 
@@ -362,10 +319,16 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                             .formatted(name()));
         }
         Long sum =
-                isCurrent()
-                        ? directly(
-                                () -> bucket.writable().add(encode(key), delta, expiry, durability))
-                        : null;
+                access.writeDirectly(
+                        precondition ->
+                                bucket.host()
+                                        .addIf(
+                                                precondition,
+                                                bucket.writable(),
+                                                encode(key),
+                                                delta,
+                                                expiry,
+                                                access.durability));
         if (sum != null) {
             return sum;
         }
@@ -375,112 +338,37 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
                         key, count -> count == null ? delta : Math.addExact(count, delta)));
     }
 
-    /**
-     * Runs a write without a result, which a batch can take.
-     *
-     * @param ignoresExpiry whether its effect is the same if a record expires while it runs
-     */
-    void write(boolean ignoresExpiry, Consumer<Upkeep> operation) {
-        if (batch != null) {
-            bucket.host().defer(batch, deferred -> in(deferred).write(ignoresExpiry, operation));
-            return;
-        }
-        Function<Upkeep, Boolean> withResult =
-                upkeep -> {
-                    operation.accept(upkeep);
-                    return Boolean.TRUE;
-                };
-        update(ignoresExpiry ? ignoringExpiry(withResult) : withResult);
-    }
-
-    <R> Function<Upkeep, R> ignoringExpiry(Function<Upkeep, R> operation) {
-        return upkeep ->
-                bucket.host().ignoringExpiry(upkeep.transaction(), () -> operation.apply(upkeep));
-    }
-
-    /** Runs a write in this view's transaction, or else in one of its own. */
-    <R extends @Nullable Object> R update(Function<Upkeep, R> operation) {
-        if (isCurrent()) {
-            return bucket.host()
-                    .db()
-                    .<R, RuntimeException>transact(
-                            own -> {
-                                bucket.enlist(own);
-                                codecs.check(bucket.history());
-                                return operation.apply(bucket.upkeep(own));
-                            },
-                            durability);
-        }
-        if (transaction == null) {
-            throw snapshotWritten();
-        }
-        synchronized (bucket.host().lockOf(transaction)) {
-            if (!isEnlisted) {
-                bucket.enlist(transaction);
-                isEnlisted = true;
-            }
-            codecs.check(bucket.history());
-            return operation.apply(bucket.upkeep(transaction));
-        }
-    }
-
-    private static IllegalStateException snapshotWritten() {
-        return new IllegalStateException("a snapshot cannot be written to");
-    }
-
-    /** Returns whether this view reads the current state, in which two reads may differ. */
-    boolean isCurrent() {
-        if (batch != null) {
-            throw new IllegalStateException(
-                    "a batch can only put and delete; to read as well, use a transaction");
-        }
-        return snapshot == null && transaction == null;
-    }
-
-    /** Returns a bucket as this view reads it. */
-    BucketReader reader(Bucket target) {
-        if (isCurrent()) {
-            return target;
-        }
-        return snapshot != null
-                ? snapshot.reader(target)
-                : requireNonNull(transaction).reader(target);
-    }
-
     private byte[] encode(K key) {
         return codecs.keys.encode(requireNonNull(key, "key"));
     }
 
     @Override
     public TypedBucket<K, V> withExpiry(Expiry other) {
-        return new BucketView<>(
-                this, snapshot, batch == null ? transaction : batch, other, durability);
+        return new TypedBucketView<>(access, indexes, converting, other);
     }
 
     @Override
     public TypedBucket<K, V> withDurability(Durability other) {
-        return new BucketView<>(this, snapshot, batch == null ? transaction : batch, expiry, other);
+        return with(access.withDurability(other));
     }
 
     @Override
-    public BucketView<K, V> in(Transaction other) {
-        var view = new BucketView<>(this, null, requireNonNull(other), expiry, durability);
-        bucket.checkMigrated(view, bucket.host().sequence(other));
-        return view;
+    public TypedBucket<K, V> in(Transaction other) {
+        return with(access.in(other));
     }
 
     @Override
     public TypedBucket<K, V> in(Batch other) {
-        return other instanceof Transaction given
-                ? in(given)
-                : new BucketView<>(this, null, requireNonNull(other), expiry, durability);
+        return with(access.in(other));
     }
 
     @Override
-    public BucketView<K, V> in(Snapshot other) {
-        var view = new BucketView<>(this, requireNonNull(other), null, expiry, durability);
-        bucket.checkMigrated(view, other.sequence());
-        return view;
+    public TypedBucket<K, V> in(Snapshot other) {
+        return with(access.in(other));
+    }
+
+    private TypedBucket<K, V> with(BucketAccess<K, V> other) {
+        return new TypedBucketView<>(other, indexes, converting, expiry);
     }
 
     @Override
@@ -494,11 +382,12 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
     private TypedChange<K, V> decode(Change change, long sequence) {
         KeyCodec<K> keys = codecs.keys;
         return switch (change) {
-            case Change.Put put ->
-                    new TypedChange.Put<>(
-                            keys.decode(put.key()),
-                            codecsAt(sequence).decode(put.key(), put.value()),
-                            put.expiry());
+            case Change.Put put -> {
+                V value = codecsAt(sequence).decodeConverted(put.key(), put.value());
+                yield value == null
+                        ? new TypedChange.Delete<>(keys.decode(put.key()))
+                        : new TypedChange.Put<>(keys.decode(put.key()), value, put.expiry());
+            }
             case Change.Delete delete -> new TypedChange.Delete<>(keys.decode(delete.key()));
             case Change.DeleteRange deletion ->
                     new TypedChange.DeleteRange<>(key -> deletion.range().contains(encode(key)));
@@ -526,8 +415,9 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public long load(Stream<TypedEntry<K, V>> entries) {
-        checkWhole("load");
-        return bucket.load(
+        access.checkWhole("load");
+        return access.lifecycle.load(
+                codecs,
                 load ->
                         entries.forEachOrdered(
                                 entry ->
@@ -548,34 +438,34 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public void buildIndexes(ProgressListener progress) {
-        checkWhole("buildIndexes");
-        bucket.build(false, requireNonNull(progress));
+        access.checkWhole("buildIndexes");
+        access.lifecycle.build(requireNonNull(progress));
     }
 
     @Override
     public void rebuildIndexes(ProgressListener progress) {
-        checkWhole("rebuildIndexes");
-        bucket.build(true, requireNonNull(progress));
+        access.checkWhole("rebuildIndexes");
+        access.lifecycle.rebuild(requireNonNull(progress));
     }
 
     @Override
     public boolean isBuilt(Index<? super V, ?> index) {
-        checkWhole("isBuilt");
-        return bucket.trust.ifBuilt(declared(index), this) != null;
+        access.checkWhole("isBuilt");
+        return find(index).ifBuilt(access::reader) != null;
     }
 
     @Override
     public List<String> verifyIndexes() {
-        checkWhole("verifyIndexes");
+        access.checkWhole("verifyIndexes");
         var problems = new ArrayList<String>();
-        var built = new ArrayList<Live>();
+        var built = new ArrayList<ActiveIndex>();
         try (Snapshot at = bucket.host().db().snapshot()) {
-            for (Declared declared : indexes) {
-                Live live = bucket.trust.ifBuilt(declared, in(at));
-                if (live == null) {
-                    problems.add(bucket.notBuilt(declared));
+            for (IndexTrust index : indexes) {
+                ActiveIndex active = index.ifBuilt(access.in(at)::reader);
+                if (active == null) {
+                    problems.add(index.notBuilt());
                 } else {
-                    built.add(live);
+                    built.add(active);
                 }
             }
             var check = new IndexCheck(bucket, at, built);
@@ -585,14 +475,6 @@ final class BucketView<K, V> implements TypedBucket<K, V> {
             }
         }
         return List.copyOf(problems);
-    }
-
-    void checkWhole(String method) {
-        codecs.check(bucket.history());
-        if (batch != null || !isCurrent()) {
-            throw new IllegalStateException(
-                    method + " is not available in a transaction, a batch or a snapshot");
-        }
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * not unique: id term key  -> the length of the record's key, in two bytes
  * </pre>
  */
-final class Declared {
+final class IndexDeclaration {
 
     /** The limit of an entry's key without its id, which a rebuild may lengthen. */
     private static final int BYTES_MAX = LogKV.KEY_BYTES_MAX - Varint.BYTES_MAX;
@@ -41,19 +41,14 @@ final class Declared {
 
     private final KeyOrder<Object> order;
 
-    /** The start of {@link IndexRow#keys}, and the whole. */
+    /** The schema of the terms, with which {@link IndexRow#keys} starts. */
     private final String plain;
 
+    /** That schema and the fingerprint of the codecs, as in {@link IndexRow#keys}. */
     private final String stamp;
 
-    /** The id of the last stored index that was found to be right for this declaration. */
-    volatile int trustedId;
-
-    /** Whether a stored index lacked an entry, although it was built with the same schemas. */
-    volatile boolean hasDisagreed;
-
     @SuppressWarnings("unchecked") // the function receives only values of these codecs
-    <V> Declared(RecordCodecs<?, V> codecs, Index<? super V, ?> index) {
+    <V> IndexDeclaration(RecordCodecs<?, V> codecs, Index<? super V, ?> index) {
         this.codecs = codecs;
         this.index = (Index<Object, Object>) index;
         this.single = index.codec() instanceof TupleCodec ? null : KeyCodec.ofTuple(index.codec());
@@ -91,12 +86,15 @@ final class Declared {
     }
 
     /** Returns whether a stored index was built or compared with the same codecs. */
-    boolean isStampOf(IndexRow row) {
+    boolean hasFingerprintOf(IndexRow row) {
         return row.keys().equals(stamp);
     }
 
-    /** Returns a row for these codecs. One that omits records is compared again at each open. */
-    IndexRow stamped(IndexRow row, boolean isComplete) {
+    /**
+     * Returns a row with the fingerprint of these codecs. An incomplete index, which omits
+     * undecodable records, gets no fingerprint, so that each open compares it again.
+     */
+    IndexRow fingerprinted(IndexRow row, boolean isComplete) {
         return new IndexRow(
                 row.id(),
                 row.version(),
@@ -106,7 +104,9 @@ final class Declared {
                 row.next());
     }
 
-    /** Returns whether a stored index was built for this declaration. */
+    /**
+     * Returns whether a stored index has this definition: the version, uniqueness and key schema.
+     */
     boolean matches(IndexRow row) {
         return row.version() == index.version()
                 && row.isUnique() == index.isUnique()

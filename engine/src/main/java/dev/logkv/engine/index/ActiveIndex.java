@@ -1,0 +1,22 @@
+package dev.logkv.engine.index;
+
+import dev.logkv.engine.index.Rows.IndexRow;
+
+/**
+ * A declared index, together with the stored index that holds its entries.
+ *
+ * @param row the stored row as of the start or the end of the build
+ * @param prefix the bytes with which the keys of its entries start
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ActiveIndex(IndexDeclaration declared, IndexRow row, byte[] prefix) {
+
+    ActiveIndex(IndexDeclaration declared, IndexRow row) {
+        this(declared, row, row.prefix());
+        assert declared.matches(row) : declared + " has the row of another definition";
+    }
+
+    String name() {
+        return declared.name();
+    }
+}

@@ -1,0 +1,209 @@
+package dev.logkv.engine.index;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Codec;
+import dev.logkv.KeyCodec;
+import dev.logkv.Migration;
+import dev.logkv.engine.index.Conversion.Link;
+import dev.logkv.engine.typed.Evolution;
+import dev.logkv.engine.typed.Schema;
+import dev.logkv.engine.typed.Schemas;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The migrations that a program passes for a bucket. This class checks that they fit together, and
+ * chooses those that a bucket needs. It does no I/O. Immutable.
+ *
+ * <p>There are two forms. A <em>step</em> ({@link Migration#step}) takes its predecessor's result,
+ * so all pending steps run. A <em>jump</em> ({@link Migration#of}) returns the current record, so
+ * only the first pending jump runs.
+ */
+final class MigrationPlan<K, V> {
+
+    /** The program's current codecs, with the number of its last migration. */
+    final RecordCodecs<K, V> current;
+
+    /** In the order of their numbers. */
+    private final List<? extends Migration<?>> migrations;
+
+    private final boolean hasSteps;
+
+    MigrationPlan(
+            String bucket, KeyCodec<K> keys, Codec<V> values, List<? extends Migration<?>> given) {
+        if (given.stream().map(Migration::number).distinct().count() < given.size()) {
+            throw new IllegalArgumentException("two migrations have the same number");
+        }
+        this.migrations =
+                given.stream().sorted(Comparator.comparingInt(Migration::number)).toList();
+        this.hasSteps = given.stream().anyMatch(each -> each.newCodec() != null);
+        this.current =
+                new RecordCodecs<>(
+                        bucket, keys, values, given.isEmpty() ? 0 : migrations.getLast().number());
+        for (int i = 0; hasSteps && i < migrations.size(); i++) {
+            checkStep(migrations.get(i), i + 1 < migrations.size() ? migrations.get(i + 1) : null);
+        }
+    }
+
+    /**
+     * Refuses a step that does not fit its successor, or the current codecs if it is the last.
+     * Every open checks all steps, so a mistake shows in development, where no release is skipped.
+     */
+    private void checkStep(Migration<?> step, @Nullable Migration<?> next) {
+        Codec<?> written = step.newCodec();
+        if (written == null && step.oldCodec() != null) {
+            throw refusal(
+                    "migration %s is declared with Migration.of, which cannot be chained; declare it with Migration.step",
+                    step.number());
+        }
+        if (next != null && next.newCodec() != null && next.predecessor() != step.number()) {
+            throw refusal(
+                    "migration %s follows migration %s, but the one before it in the list is %s; add the missing migration, or declare a gap in the numbers with after(%3$s)",
+                    next.number(), next.predecessor(), step.number());
+        }
+        KeyCodec<?> keys = step.keyCodec();
+        String problem =
+                keys == null ? null : Evolution.ofKeys(Schemas.of(keys), current.keySchema);
+        if (problem != null) {
+            throw refusal(
+                    "migration %s has other keys than the bucket: %s", step.number(), problem);
+        }
+        Codec<?> read = next == null ? current.values : next.oldCodec();
+        problem =
+                written == null || read == null
+                        ? null
+                        : Evolution.ofValues(Schemas.of(read), Schemas.of(written), false);
+        if (problem != null) {
+            throw refusal(
+                    "%s cannot read the result of migration %s: %s, or add a step",
+                    next == null ? "the bucket's codec" : "migration " + next.number(),
+                    step.number(),
+                    problem);
+        }
+    }
+
+    /**
+     * Returns the conversion from one migration number of the bucket to a later one.
+     *
+     * @throws IllegalArgumentException if the program lacks a function for it
+     */
+    Conversion<K> between(int had, int target) {
+        var links = new ArrayList<Link<K>>();
+        for (Migration<?> migration : select(had + 1, target)) {
+            boolean hasGap = hasSteps && links.isEmpty() && migration.predecessor() != had;
+            if (migration.oldCodec() == null || (hasGap && migration.predecessor() > had)) {
+                throw new IllegalArgumentException(
+                        "bucket '%s' has not had migration %s; first open it with a release of the program that has this migration's function"
+                                .formatted(
+                                        current.bucket,
+                                        migration.oldCodec() == null
+                                                ? migration.number()
+                                                : migration.predecessor()));
+            }
+            if (hasGap) {
+                throw refusal(
+                        "it has had migration %s, which this program lacks; pass that migration",
+                        had);
+            }
+            links.add(link(migration));
+        }
+        return new Conversion<>(links);
+    }
+
+    /**
+     * Returns the conversion that finishes an interrupted run, or throws if the program has none.
+     */
+    Conversion<K> resuming(int had, History.Run run) {
+        Conversion<K> conversion =
+                select(had + 1, run.number()).isEmpty() ? null : between(had, run.number());
+        if (conversion == null
+                || conversion.first() != run.function()
+                || conversion.to().migration != run.number()
+                || !conversion.to().row().equals(run.target())) {
+            throw new IllegalArgumentException(
+                    "migration %s of bucket '%s' was interrupted; finish it by opening the bucket with that migration and %s"
+                            .formatted(run.number(), current.bucket, run.target().plain()));
+        }
+        return conversion;
+    }
+
+    /**
+     * Returns codecs for the records from before a complete run, or null if a function is missing.
+     */
+    @Nullable RecordCodecs<K, V> readingBefore(History.Run run) {
+        List<? extends Migration<?>> applied = select(run.function(), run.number());
+        if (applied.isEmpty()
+                || applied.getFirst().number() != run.function()
+                || applied.stream().anyMatch(each -> each.oldCodec() == null)) {
+            return null;
+        }
+        return current.converting(
+                new Conversion<>(applied.stream().map(this::link).toList())::convert);
+    }
+
+    /**
+     * Returns a message if a conversion skips a jump that reads the current type, otherwise null.
+     * The compiler has then not forced the program to update its earlier jump, so the store cannot
+     * know whether the earlier one includes the later.
+     *
+     * @param converted one value that the conversion has written
+     */
+    @Nullable String skipped(Conversion<K> conversion, byte[] converted) {
+        for (Migration<?> later : migrations) {
+            Codec<?> old = later.oldCodec();
+            if (!hasSteps
+                    && later.number() > conversion.first()
+                    && old != null
+                    && isCurrentType(old, converted)) {
+                return "bucket '%s' needs the migrations %s and %s, but Migration.of runs only the first, whose result the second could read too"
+                        .formatted(current.bucket, conversion.first(), later.number());
+            }
+        }
+        return null;
+    }
+
+    private boolean isCurrentType(Codec<?> codec, byte[] converted) {
+        Schema schema = Schemas.of(codec);
+        if (!schema.hasFunction() && schema.equals(current.valueSchema)) {
+            return true;
+        }
+        try { // all custom codecs have the same schema, so only a value reveals their type
+            return codec.decode(converted.clone()).getClass()
+                    == current.values.decode(converted.clone()).getClass();
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    /** Returns the migrations that run for a range of numbers, inclusive. */
+    private List<? extends Migration<?>> select(int first, int last) {
+        return migrations.stream()
+                .filter(each -> each.number() >= first && each.number() <= last)
+                .limit(hasSteps ? Long.MAX_VALUE : 1)
+                .toList();
+    }
+
+    @SuppressWarnings("unchecked") // the codec receives only the results of its own migration
+    private Link<K> link(Migration<?> migration) {
+        Codec<?> written = migration.newCodec();
+        RecordCodecs<K, ?> to =
+                written == null
+                        ? current
+                        : new RecordCodecs<>(
+                                current.bucket, current.keys, written, migration.number());
+        return new Link<>(
+                migration,
+                new RecordCodecs<>(
+                        current.bucket, current.keys, requireNonNull(migration.oldCodec()), 0),
+                (RecordCodecs<K, Object>) to);
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // the engine does not depend on that annotation
+    private IllegalArgumentException refusal(String format, Object... arguments) {
+        return new IllegalArgumentException(
+                "cannot open bucket '" + current.bucket + "': " + format.formatted(arguments));
+    }
+}

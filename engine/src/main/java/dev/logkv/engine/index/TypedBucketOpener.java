@@ -1,0 +1,170 @@
+package dev.logkv.engine.index;
+
+import dev.logkv.Cursor;
+import dev.logkv.Expiry;
+import dev.logkv.Index;
+import dev.logkv.Range;
+import dev.logkv.engine.index.Rows.CodecRow;
+import dev.logkv.engine.typed.Evolution;
+import dev.logkv.engine.typed.Resolution;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One open of a typed bucket. It runs the pending migrations, and then applies the rule for changed
+ * codecs: they must not {@linkplain Evolution misread} any schema that may be stored, and must
+ * decode every record. Only then are indexes touched, and only after those are the codecs recorded.
+ * Not thread-safe.
+ */
+final class TypedBucketOpener<K, V> {
+
+    /** The records that are decoded where all would be too many for every open. */
+    private static final Range SAMPLE = Range.all().limit(16);
+
+    /** A check of this many records delays a start noticeably. */
+    private static final long ANNOUNCED_RECORDS = 100_000;
+
+    private final IndexLifecycle lifecycle;
+    private final StoredBucket bucket;
+    private final MigrationPlan<K, V> plan;
+    private final RecordCodecs<K, V> codecs;
+    private final List<? extends Index<? super V, ?>> indexes;
+
+    TypedBucketOpener(
+            IndexLifecycle lifecycle,
+            MigrationPlan<K, V> plan,
+            List<? extends Index<? super V, ?>> indexes) {
+        this.lifecycle = lifecycle;
+        this.bucket = lifecycle.bucket;
+        this.plan = plan;
+        this.codecs = plan.current;
+        this.indexes = indexes;
+    }
+
+    TypedBucketView<K, V> open() {
+        if (!isRecorded(bucket.history())) {
+            return view(lifecycle.changeLock.call(this::change));
+        }
+        if (codecs.keySchema.hasFunction() || codecs.valueSchema.hasFunction()) {
+            checkRecords(SAMPLE, true);
+        }
+        return view(lifecycle.declare(codecs, indexes));
+    }
+
+    /** Returns whether the bucket was last opened with the same schemas and migrations. */
+    private boolean isRecorded(@Nullable History history) {
+        return history != null
+                && !history.isMigrating()
+                && history.migration() == codecs.migration
+                && history.current().equals(codecs.row());
+    }
+
+    private List<IndexTrust> change() {
+        History history = bucket.history();
+        if (history != null && history.migration() > codecs.migration) { // even if its codecs fit
+            throw new IllegalArgumentException(
+                    "bucket '%s' has had migration %s, which this program lacks; pass that migration, or convert the records back with a later migration"
+                            .formatted(bucket.name(), history.migration()));
+        }
+        // This repeats once if an earlier release was interrupted, and this one has further steps.
+        while (needsMigration(bucket.history())) {
+            migrate(bucket.history());
+        }
+        return isRecorded(bucket.history())
+                ? lifecycle.declare(codecs, indexes)
+                : changeCodecs(bucket.history());
+    }
+
+    private boolean needsMigration(@Nullable History history) {
+        return history == null
+                ? codecs.migration > 0 && bucket.writable().first() != null
+                : history.isMigrating() || history.migration() < codecs.migration;
+    }
+
+    private void migrate(@Nullable History history) {
+        int had = history == null ? 0 : history.migration();
+        History.Run begun = history != null && history.isMigrating() ? history.run() : null;
+        Conversion<K> resumed = begun == null ? null : plan.resuming(had, begun);
+        if (bucket.host().isForReading()) {
+            throw new IllegalStateException(
+                    "bucket '%s' needs migration %s; first open it in a writable store"
+                            .formatted(bucket.name(), codecs.migration));
+        }
+        var migrator =
+                new Migrator<>(
+                        lifecycle,
+                        plan,
+                        resumed != null ? resumed : plan.between(had, codecs.migration));
+        if (resumed == null) {
+            migrator.begin(indexes);
+        }
+        migrator.rewrite();
+    }
+
+    private List<IndexTrust> changeCodecs(@Nullable History history) {
+        CodecRow row = codecs.row();
+        if (history != null) {
+            codecs.checkReads(history);
+        }
+        // A read-only store records nothing, and so would read all records at every open.
+        boolean isWritable = !bucket.host().isForReading();
+        checkRecords(
+                isWritable ? Range.all() : SAMPLE,
+                history != null && history.current().equals(row.bare()));
+        if (history == null && isWritable) {
+            bucket.record(History.of(row, codecs.migration));
+        }
+        List<IndexTrust> declared = lifecycle.declare(codecs, indexes);
+        if (history != null && isWritable) {
+            bucket.record(history.with(row));
+        }
+        return declared;
+    }
+
+    /**
+     * Refuses codecs that cannot decode a record.
+     *
+     * @param mayBeSame whether the store cannot tell if the codecs have changed. They are then
+     *     refused only if they decode no record, so that one bad record locks no program out
+     */
+    private void checkRecords(Range range, boolean mayBeSame) {
+        long total = range.equals(SAMPLE) ? 0 : bucket.records().estimateCount(range);
+        if (total >= ANNOUNCED_RECORDS) {
+            bucket.host()
+                    .warn(
+                            "the codecs of bucket '%s' are new; checking its records and indexes, which may take a while"
+                                    .formatted(bucket.name()));
+        }
+        long decoded = 0;
+        IllegalArgumentException refusal = null;
+        try (Cursor cursor = bucket.writable().scan(range)) {
+            while ((refusal == null || (mayBeSame && decoded == 0)) && cursor.next()) {
+                try {
+                    codecs.keys.decode(cursor.key());
+                    codecs.decode(cursor.value(), new Resolution());
+                    decoded++;
+                    codecs.checkKey(cursor.key());
+                } catch (RuntimeException e) {
+                    refusal =
+                            refusal != null
+                                    ? refusal
+                                    : codecs.refusal("read", cursor.key(), decoded == 0, "", e);
+                }
+            }
+        }
+        if (refusal != null && mayBeSame && decoded > 0) {
+            bucket.host().warn(String.valueOf(refusal.getMessage()));
+        } else if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    private TypedBucketView<K, V> view(List<IndexTrust> declared) {
+        History history = bucket.history();
+        History.Run run = history == null ? null : history.run();
+        bucket.system.ids(bucket.records()); // the ids must observe this handle's writes
+        var access = new BucketAccess<>(lifecycle, codecs, null, null, bucket.host().durability());
+        return new TypedBucketView<>(
+                access, declared, run == null ? null : plan.readingBefore(run), Expiry.never());
+    }
+}
