@@ -309,7 +309,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     number is the version of the records, so every later open must pass it, if only as {@link
      *     Migration#completed}
      * @throws IllegalArgumentException also if the steps do not fit together, or a record cannot be
-     *     converted. No record has changed then
+     *     converted. The refused steps have changed no record
      * @throws IllegalStateException if the store is read-only and needs a migration
      */
     @SuppressWarnings("unchecked") // the store checks the result of each migration by its codec

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * the next open resumes. Once the trial has succeeded, the bucket refuses the old release and its
  * open handles.
  *
- * <p>A function is called several times for each record. It may read other buckets, but the trial
- * refuses it if it writes to the store, or returns different results for one record.
+ * <p>A function must keep no state: it is called several times for each record, and after a crash
+ * only for the remaining records. It may read other buckets. The trial refuses it if it reads its
+ * own bucket, writes to the store, or returns different results for one record.
  *
  * @param <V> the type of the records that this migration returns
  */

@@ -201,9 +201,8 @@ final class BucketIndexes {
         }
         Map<String, IndexRow> old = bucket.rows();
         old.keySet().retainAll(indexes.stream().map(IndexDeclaration::name).toList());
-        // Revoke the old indexes first: writers stop maintaining them before they are deleted, and
-        // a
-        // crash may come in between.
+        // The old indexes are revoked first. Writers stop maintaining them before their deletion,
+        // and a crash may come in between.
         bucket.write(
                 batch ->
                         old.forEach(

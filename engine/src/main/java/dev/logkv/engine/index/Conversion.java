@@ -21,8 +21,7 @@ final class Conversion<K> {
             var resolution = new Resolution();
             Object old = from.decode(stored.clone(), resolution);
             if (resolution.hasUnknown()) {
-                // The function would lose the unknown component. The strict codec throws, and names
-                // it.
+                // Throws and names the unknown component, which the function would lose.
                 old = from.values.decode(stored.clone());
             }
             KeyCodec<?> keys = migration.keyCodec();
@@ -43,6 +42,11 @@ final class Conversion<K> {
     /** Returns the number of the first migration. */
     int first() {
         return links.getFirst().migration.number();
+    }
+
+    /** Returns the {@link History.Run#number} of a run of this conversion. */
+    int runNumber() {
+        return links.size() > 1 ? -to().migration : to().migration;
     }
 
     /** Returns the codecs of the stored records. */

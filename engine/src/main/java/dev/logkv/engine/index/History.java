@@ -25,7 +25,8 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
     /**
      * A run of a migration.
      *
-     * @param number the bucket's migration once this is complete
+     * @param number the bucket's migration once this is complete, negated if the run chains several
+     *     functions. Release 0cce96be, which would apply only the first, then refuses to resume it
      * @param function the number of the first migration whose function it applies
      * @param target the schemas that it writes
      * @param store the id of the store in which it began
@@ -126,7 +127,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
     History migrating(Run begun, byte @Nullable [] next) {
         var at = begun.at(begun.sequence, next);
         return next == null
-                ? new History(List.of(at.target), at.number, at)
+                ? new History(List.of(at.target), Math.abs(at.number), at)
                 : new History(schemas, migration, at);
     }
 }

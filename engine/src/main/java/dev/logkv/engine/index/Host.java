@@ -21,6 +21,13 @@ public interface Host {
     /** The token of an index that a write may have bypassed, and of a store without a token. */
     long NO_TOKEN = 0;
 
+    /** The kinds of writes, each of which has its own limit on a full disk. */
+    enum WriteKind {
+        PUT,
+        DELETE,
+        DELETE_RANGE
+    }
+
     LogKV db();
 
     /** Returns the store's default durability. */
@@ -61,10 +68,9 @@ public interface Host {
      * Puts one row at once, even from the body of a transaction. Unlike a batch, it does not wait
      * for a transaction with priority that has read other rows.
      *
-     * @param usesReserve see {@link Batch#useDeletionReserve}
+     * @param cause the write that needs this row, whose reserved disk space the row may use
      */
-    void putRow(
-            Bucket bucket, byte[] key, byte[] value, boolean usesReserve, Durability durability);
+    void putRow(Bucket bucket, byte[] key, byte[] value, WriteKind cause, Durability durability);
 
     /**
      * Puts a value, or deletes the key if the value is null.
@@ -103,6 +109,9 @@ public interface Host {
      * outside its transaction.
      */
     void enterPass();
+
+    /** Runs a step of a migration, whose function must not read the half-converted bucket. */
+    void migrating(Bucket bucket, Runnable step);
 
     /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */
     void defer(Batch batch, Consumer<Transaction> operation);

@@ -8,7 +8,9 @@ import dev.logkv.Durability;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
+import dev.logkv.engine.index.Host.WriteKind;
 import dev.logkv.engine.typed.Schema;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,12 +22,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a restart, ids continue above the bucket's id row and above its greatest key. The
  * invariant is therefore that <em>the row covers each id before it is returned, and each key before
- * it can disappear</em> by a deletion or an expiry. A key that merely stays costs no write. The row
- * precedes the writes that it covers in the log, so no crash loses only the row.
+ * it can disappear</em> by a deletion or an expiry. Other keys cost no write. The row precedes the
+ * writes that it covers in the log, so no crash loses only the row.
  */
 final class Ids implements KeyObserver {
 
     private static final int AHEAD_MAX = 1023;
+
+    /**
+     * A reservation also covers this fraction of its id. For keys that are timestamps, in any unit,
+     * that is half an hour.
+     */
+    private static final int AHEAD_PART = 1_000_000;
 
     private final Host host;
     private final Bucket records;
@@ -85,9 +93,9 @@ final class Ids implements KeyObserver {
         load();
         long id = greatest.updateAndGet(this::successor);
         if (durability != null) {
-            save(Math.max(reserved, id), false, durability);
+            save(Math.max(reserved, id), WriteKind.PUT, durability);
         } else if (id > reserved) {
-            reserveFrom(id, false);
+            reserveFrom(id, WriteKind.PUT);
         }
         return id;
     }
@@ -106,21 +114,24 @@ final class Ids implements KeyObserver {
         if (key.length == keyBytes) {
             long number = number(key);
             raise(greatest, number);
-            cover(expires ? number : 0, false);
+            cover(expires ? number : 0, WriteKind.PUT);
         }
     }
 
     @Override
     public void beforeDelete(byte[] first, byte[] last) {
+        boolean isOneKey = last.length > 0 && Arrays.equals(first, last);
         byte[] highest = isDescending ? first : last;
-        cover(highest.length == keyBytes ? number(highest) : Long.MAX_VALUE, true);
+        cover(
+                highest.length == keyBytes ? number(highest) : Long.MAX_VALUE,
+                isOneKey ? WriteKind.DELETE : WriteKind.DELETE_RANGE);
     }
 
     /** Notes that the keys up to a number can disappear, and raises the id row if necessary. */
-    private void cover(long number, boolean isDeletion) {
+    private void cover(long number, WriteKind cause) {
         raise(removable, number);
         if (needsReservation()) {
-            CacheOnly.suspend(() -> reserve(isDeletion));
+            CacheOnly.suspend(() -> reserve(cause));
         }
     }
 
@@ -128,15 +139,15 @@ final class Ids implements KeyObserver {
         return removable.get() > reserved && (!isLoaded || greatest.get() > reserved);
     }
 
-    private synchronized void reserve(boolean isDeletion) {
+    private synchronized void reserve(WriteKind cause) {
         try {
             load();
+            readRow(); // an import may have raised the row
         } catch (LogKVException.Corruption e) {
             return; // a corrupt table must not prevent a deletion; next() still reports it
         }
-        reserved = Math.max(reserved, storedRow()); // an import may have raised the row
         if (needsReservation()) {
-            reserveFrom(greatest.get(), isDeletion);
+            reserveFrom(greatest.get(), cause);
         }
     }
 
@@ -145,8 +156,7 @@ final class Ids implements KeyObserver {
         if (isLoaded) {
             return;
         }
-        reserved = storedRow();
-        raise(greatest, reserved);
+        readRow();
         if (hasIntegerKeys()) {
             try (Cursor keys = records.scan(isDescending ? Range.all() : Range.all().reversed())) {
                 while (keys.next()) {
@@ -168,25 +178,30 @@ final class Ids implements KeyObserver {
         return stored == null ? null : host.unguarded(stored);
     }
 
-    private long storedRow() {
+    private void readRow() {
         Bucket types = types();
         byte[] stored = types == null ? null : types.get(rowKey);
-        return stored == null ? 0 : Codec.ofLong().decode(stored);
+        long row = stored == null ? 0 : Codec.ofLong().decode(stored);
+        if (row > reserved) {
+            raise(greatest, row);
+            reserved = row;
+        }
     }
 
-    private void reserveFrom(long id, boolean isDeletion) {
-        save(id + Math.min(ahead, Long.MAX_VALUE - id), isDeletion, Durability.BUFFERED);
+    private void reserveFrom(long id, WriteKind cause) {
+        long further = Math.max(ahead, id / AHEAD_PART);
+        save(id + Math.min(further, (Long.MAX_VALUE - id) / 2), cause, Durability.BUFFERED);
         ahead = Math.min(2 * ahead + 1, AHEAD_MAX);
     }
 
     /**
      * Writes the id row. For a deletion, it may use the space that a full disk reserves for those.
      */
-    private void save(long value, boolean isDeletion, Durability durability) {
+    private void save(long value, WriteKind cause, Durability durability) {
         assert value >= reserved;
         Bucket types = types();
         if (types != null) {
-            host.putRow(types, rowKey, Codec.ofLong().encode(value), isDeletion, durability);
+            host.putRow(types, rowKey, Codec.ofLong().encode(value), cause, durability);
         }
         reserved = value;
     }

@@ -12,6 +12,7 @@ import dev.logkv.engine.typed.Schemas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +61,7 @@ final class MigrationPlan<K, V> {
                     step.number());
         }
         if (next != null && next.newCodec() != null && next.predecessor() != step.number()) {
-            throw refusal(
-                    "migration %s follows migration %s, but the one before it in the list is %s; add the missing migration, or declare a gap in the numbers with after(%3$s)",
-                    next.number(), next.predecessor(), step.number());
+            throw gap(next, step.number());
         }
         KeyCodec<?> keys = step.keyCodec();
         String problem =
@@ -93,20 +92,13 @@ final class MigrationPlan<K, V> {
     Conversion<K> between(int had, int target) {
         var links = new ArrayList<Link<K>>();
         for (Migration<?> migration : select(had + 1, target)) {
-            boolean hasGap = hasSteps && links.isEmpty() && migration.predecessor() != had;
-            if (migration.oldCodec() == null || (hasGap && migration.predecessor() > had)) {
+            if (migration.oldCodec() == null) {
                 throw new IllegalArgumentException(
                         "bucket '%s' has not had migration %s; first open it with a release of the program that has this migration's function"
-                                .formatted(
-                                        current.bucket,
-                                        migration.oldCodec() == null
-                                                ? migration.number()
-                                                : migration.predecessor()));
+                                .formatted(current.bucket, migration.number()));
             }
-            if (hasGap) {
-                throw refusal(
-                        "it has had migration %s, which this program lacks; pass that migration",
-                        had);
+            if (hasSteps && links.isEmpty() && migration.predecessor() != had) {
+                throw gap(migration, had);
             }
             links.add(link(migration));
         }
@@ -117,26 +109,35 @@ final class MigrationPlan<K, V> {
      * Returns the conversion that finishes an interrupted run, or throws if the program has none.
      */
     Conversion<K> resuming(int had, History.Run run) {
-        Conversion<K> conversion =
-                select(had + 1, run.number()).isEmpty() ? null : between(had, run.number());
+        int number = Math.abs(run.number());
+        Conversion<K> conversion = select(had + 1, number).isEmpty() ? null : between(had, number);
         if (conversion == null
                 || conversion.first() != run.function()
-                || conversion.to().migration != run.number()
+                || conversion.runNumber() != run.number()
                 || !conversion.to().row().equals(run.target())) {
+            String form = run.number() < 0 ? "Migration.step" : "Migration.of";
             throw new IllegalArgumentException(
-                    "migration %s of bucket '%s' was interrupted; finish it by opening the bucket with that migration and %s"
-                            .formatted(run.number(), current.bucket, run.target().plain()));
+                    "migration %s of bucket '%s' was interrupted; finish it by opening the bucket with %s and %s"
+                            .formatted(
+                                    number,
+                                    current.bucket,
+                                    run.function() == number
+                                            ? "that migration"
+                                            : "the same migrations, declared with " + form + ",",
+                                    run.target().plain()));
         }
         return conversion;
     }
 
     /**
-     * Returns codecs for the records from before a complete run, or null if a function is missing.
+     * Returns codecs for the records from before a complete run, or null if the program lacks the
+     * run's functions.
      */
     @Nullable RecordCodecs<K, V> readingBefore(History.Run run) {
-        List<? extends Migration<?>> applied = select(run.function(), run.number());
+        List<? extends Migration<?>> applied = select(run.function(), Math.abs(run.number()));
         if (applied.isEmpty()
                 || applied.getFirst().number() != run.function()
+                || (applied.size() > 1) != (run.number() < 0)
                 || applied.stream().anyMatch(each -> each.oldCodec() == null)) {
             return null;
         }
@@ -165,14 +166,15 @@ final class MigrationPlan<K, V> {
         return null;
     }
 
+    @SuppressWarnings("unchecked") // a codec of another type throws ClassCastException
     private boolean isCurrentType(Codec<?> codec, byte[] converted) {
         Schema schema = Schemas.of(codec);
         if (!schema.hasFunction() && schema.equals(current.valueSchema)) {
             return true;
         }
         try { // all custom codecs have the same schema, so only a value reveals their type
-            return codec.decode(converted.clone()).getClass()
-                    == current.values.decode(converted.clone()).getClass();
+            V value = current.values.decode(converted.clone());
+            return codec.decode(((Codec<V>) codec).encode(value)).getClass() == value.getClass();
         } catch (RuntimeException e) {
             return false;
         }
@@ -201,9 +203,21 @@ final class MigrationPlan<K, V> {
                 (RecordCodecs<K, Object>) to);
     }
 
+    private IllegalArgumentException gap(Migration<?> step, int previous) {
+        return refusal(
+                "migration %s must follow migration %s, but would follow %s; pass the missing migration, or if the numbers have a gap, declare the step with after(%s)",
+                step.number(),
+                step.predecessor(),
+                previous == 0 ? "none" : "migration " + previous,
+                previous);
+    }
+
     @SuppressWarnings("AnnotateFormatMethod") // the engine does not depend on that annotation
     private IllegalArgumentException refusal(String format, Object... arguments) {
         return new IllegalArgumentException(
-                "cannot open bucket '" + current.bucket + "': " + format.formatted(arguments));
+                "cannot open bucket '"
+                        + current.bucket
+                        + "': "
+                        + String.format(Locale.ROOT, format, arguments));
     }
 }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The pass that tries a conversion on every record. It runs the same transactions as the rewrite,
  * and aborts each one, so whatever would fail in the rewrite fails here first. Not thread-safe.
  *
- * <p>The trial also refuses a step whose function keeps state. A function that drops the duplicates
- * it has seen, for example, would drop every record in the rewrite. Each record is therefore
- * converted twice in a row, and the first record once more at the end.
+ * <p>The trial also refuses a step whose results change from call to call. A function that drops
+ * the duplicates it has seen, for example, would drop every record in the rewrite. Each record is
+ * therefore converted twice in a row, and the first record once more at the end.
  */
 final class MigrationTrial<K> implements Steps.Work {
 

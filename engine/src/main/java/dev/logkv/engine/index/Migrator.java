@@ -44,7 +44,7 @@ final class Migrator<K, V> {
         long earlier = last != null && last.store().equals(store) ? last.sequence() : 0;
         var run =
                 new History.Run(
-                        conversion.to().migration,
+                        conversion.runNumber(),
                         conversion.first(),
                         conversion.to().row(),
                         store,
@@ -97,8 +97,8 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // Release 0.4.0 began runs that the trial now refuses. A refusal would leave two types
-        // stored.
+        // Release 0.4.0 could begin a run that skips a migration. Such a run only gets a warning,
+        // because no release can read a half-converted bucket.
         Entry first = bucket.writable().first();
         String skipped = first == null ? null : plan.skipped(conversion, first.value());
         if (skipped != null) {
@@ -140,7 +140,7 @@ final class Migrator<K, V> {
             if (steps.isDone()) {
                 return;
             }
-            steps.step(work);
+            bucket.host().migrating(bucket.records(), () -> steps.step(work));
         }
     }
 

@@ -99,6 +99,9 @@ class StoreBucket implements Bucket {
      */
     private volatile @Nullable KeyObserver observer;
 
+    /** Whether a step of a migration runs. Not volatile: only the migrating thread must see it. */
+    boolean isMigrating;
+
     StoreBucket(StoreParts parts, String name, int id, @Nullable StoreTypes types) {
         this.types = types;
         this.isInternal = types == null && id != CatalogLayout.DEFAULT_ID;
@@ -244,6 +247,9 @@ class StoreBucket implements Bucket {
         checkExists();
         if (transacting.isUsed && !isInternal) {
             transacting.checkRead(events);
+            if (isMigrating) {
+                transacting.checkNotInPass(name);
+            }
         }
     }
 

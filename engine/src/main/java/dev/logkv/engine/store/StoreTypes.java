@@ -163,9 +163,14 @@ final class StoreTypes implements Host {
 
     @Override
     public void putRow(
-            Bucket bucket, byte[] key, byte[] value, boolean usesReserve, Durability durability) {
+            Bucket bucket, byte[] key, byte[] value, WriteKind cause, Durability durability) {
         StoreBucket rows = own(bucket);
-        byte space = usesReserve ? OperationKind.DELETE : OperationKind.PUT;
+        byte space =
+                switch (cause) {
+                    case PUT -> OperationKind.PUT;
+                    case DELETE -> OperationKind.DELETE;
+                    case DELETE_RANGE -> OperationKind.DELETE_RANGE;
+                };
         var put =
                 new Mutation.Single(
                         OperationKind.PUT,
@@ -213,6 +218,16 @@ final class StoreTypes implements Host {
     @Override
     public void enterPass() {
         parts.isolation().scope().set(TransactionScope.CallbackKind.PASS);
+    }
+
+    @Override
+    public void migrating(Bucket bucket, Runnable step) {
+        own(bucket).isMigrating = true;
+        try {
+            step.run();
+        } finally {
+            own(bucket).isMigrating = false;
+        }
     }
 
     @Override

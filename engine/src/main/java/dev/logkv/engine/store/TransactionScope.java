@@ -103,6 +103,15 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
         }
     }
 
+    /** Refuses a read of a migrating bucket if the calling thread runs the migration's function. */
+    void checkNotInPass(String bucket) {
+        if (get() == CallbackKind.PASS) {
+            throw new IllegalStateException(
+                    "a migration must not read bucket '%s' while its records are being converted: first copy what it needs to another bucket"
+                            .formatted(bucket));
+        }
+    }
+
     /** Returns the exception for a direct write from inside a callback. */
     IllegalStateException refusal() {
         if (get() == CallbackKind.PASS) {

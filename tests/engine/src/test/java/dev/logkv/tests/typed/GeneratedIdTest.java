@@ -183,6 +183,15 @@ class GeneratedIdTest {
 
         LongStream.range(1001, 2001).forEach(key -> bucket.put(key, 1L, Expiry.after(SECOND)));
         assertThat(sequence() - before).isEqualTo(2010);
+
+        LongStream.range(0, 1000)
+                .forEach(
+                        second ->
+                                bucket.put(
+                                        (1_800_000_000 + second) * 1_000_000,
+                                        1L,
+                                        Expiry.after(SECOND)));
+        assertThat(sequence() - before).as("with microseconds as keys").isEqualTo(3011);
     }
 
     private long sequence() {
@@ -192,7 +201,7 @@ class GeneratedIdTest {
     }
 
     @Test
-    void greatestKey_endsTheIdsOnlyIfItWasStored_andUntilTheBucketIsDropped() {
+    void greatestKey_endsTheIdsOnlyOnceItIsPut_andUntilTheBucketIsDropped() {
         typed().delete(Long.MAX_VALUE);
         assertThat(typed().nextId()).isOne();
 

@@ -114,7 +114,7 @@ class MigrationChainTest {
     }
 
     @Test
-    void droppedRecord_leavesIndexesAndFeeds_andKeepsItsId() {
+    void droppedRecord_leavesIndexesAndFeeds() {
         Migration<Cents> dropping =
                 step(
                         2,
@@ -134,14 +134,13 @@ class MigrationChainTest {
             assertThat(cents.changes(requireNonNull(feed.next())))
                     .containsExactly(new TypedChange.Delete<>(4L));
             assertThat(cents.verifyIndexes()).isEmpty();
-            assertThat(cents.nextId()).isEqualTo(5);
         }
     }
 
     @Test
     void steps_thatDoNotFit_areRefused() {
         assertRefused(
-                "has not had migration 1", step(2, EUROS, CENTS, MigrationChainTest::inCents));
+                "must follow migration 1", step(2, EUROS, CENTS, MigrationChainTest::inCents));
         assertRefused("has not had migration 1", Migration.completed(1), PLUS_ONE);
         assertRefused("has not had migration 2", TO_CENTS, Migration.completed(2));
         assertRefused("after(1)", TO_CENTS, step(3, CENTS, CENTS, old -> old));
@@ -168,7 +167,7 @@ class MigrationChainTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> open(later.after(5)))
-                .withMessageContaining("has had migration 10");
+                .withMessageContaining("after(10)");
         assertThat(prices(first, later.after(10))).containsExactly(101L, 201L, 301L);
     }
 
@@ -204,6 +203,20 @@ class MigrationChainTest {
                                                         (long) old.price
                                                                 * requireNonNull(rates.get(1L))))))
                 .containsExactly(7L, 14L, 21L);
+    }
+
+    @Test
+    void function_thatReadsItsOwnBucket_failsInTheTrial() {
+        assertRefused(
+                "must not read",
+                step(
+                        1,
+                        EUROS,
+                        CENTS,
+                        old ->
+                                inCents(
+                                        EUROS.decode(
+                                                requireNonNull(db.bucket("b").first()).value()))));
     }
 
     @Test
@@ -245,7 +258,7 @@ class MigrationChainTest {
     }
 
     @Test
-    void interruptedStep_isFinishedByALaterRelease() {
+    void interruptedChain_isFinishedByALaterRelease() {
         euros.load(
                 LongStream.range(0, 600)
                         .mapToObj(key -> new TypedEntry<>(key, new Euros((double) key))));
@@ -255,11 +268,22 @@ class MigrationChainTest {
                         throw new CancellationException();
                     }
                 };
-        assertThatThrownBy(() -> open(TO_CENTS.withProgress(pause)))
+        assertThatThrownBy(() -> open(TO_CENTS.withProgress(pause), PLUS_ONE))
                 .isInstanceOf(CancellationException.class);
 
-        assertThat(prices(TO_CENTS, PLUS_ONE))
-                .isEqualTo(LongStream.range(0, 600).mapToObj(key -> 100 * key + 1).toList());
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () ->
+                                open(
+                                        Migration.of(1, EUROS, MigrationChainTest::inCents),
+                                        Migration.completed(2)))
+                .withMessageContaining("declared with Migration.step");
+        assertThat(
+                        prices(
+                                TO_CENTS,
+                                PLUS_ONE,
+                                step(3, CENTS, CENTS, old -> new Cents(2 * old.price))))
+                .isEqualTo(LongStream.range(0, 600).mapToObj(key -> 200 * key + 2).toList());
     }
 
     @Test
@@ -317,7 +341,7 @@ class MigrationChainTest {
      * "skipping" had two pending migrations.
      */
     @Test
-    void run_thatRelease0cce96beBegan_isFinishedInEitherForm(@TempDir Path store)
+    void run_thatRelease0cce96beBegan_isFinishedOnlyWithTheSameFunctions(@TempDir Path store)
             throws IOException {
         GoldenArchive.unpack("typed-migrating-0cce96be.zip", store);
         Migration<Cents> first = Migration.of(1, EUROS, MigrationChainTest::inCents);
@@ -335,6 +359,17 @@ class MigrationChainTest {
                         "finished without the second",
                         () -> {
                             try (LogKV old = LogKV.open(store)) {
+                                assertThatIllegalArgumentException()
+                                        .isThrownBy(
+                                                () ->
+                                                        old.bucket(
+                                                                "skipping",
+                                                                KEYS,
+                                                                CENTS,
+                                                                List.of(),
+                                                                TO_CENTS,
+                                                                PLUS_ONE))
+                                        .withMessageContaining("declared with Migration.of");
                                 programs.forEach(
                                         (name, migrations) ->
                                                 assertThat(

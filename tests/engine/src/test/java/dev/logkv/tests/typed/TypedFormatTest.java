@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class TypedFormatTest {
 
-    private static final Path ENTRIES = Path.of("src/test/resources/golden/typed-v2.txt");
+    private static final Path ENTRIES = Path.of("src/test/resources/golden/typed-v3.txt");
 
     enum State {
         OPEN,
@@ -83,6 +83,16 @@ class TypedFormatTest {
             tasks.insert(new Task3(State.DONE, 7));
             tasks.delete(tasks.insert(new Task3(State.DONE, 8)));
 
+            Codec<Long> counts = Codec.ofLong();
+            db.bucket("chained", KeyCodec.ofLong(), counts).put(1L, 1L);
+            db.bucket(
+                    "chained",
+                    KeyCodec.ofLong(),
+                    counts,
+                    List.of(),
+                    Migration.step(1, counts, counts, count -> count + 1),
+                    Migration.step(2, counts, counts, count -> 3 * count));
+
             byte[] token = Files.readAllBytes(store.resolve("000000000000.manifest.tmp"));
             token[0] ^= (byte) 0x80;
             HexFormat hex = HexFormat.of();
@@ -108,17 +118,9 @@ class TypedFormatTest {
         }
     }
 
-    /**
-     * The release of the listing wrote no id row for the expiring user. That row has the same
-     * format, and its write advances the sequence number that the migration records.
-     */
     @Test
     void entries_areThoseOfTheGoldenListing() throws IOException {
-        var expected = new ArrayList<>(Files.readAllLines(ENTRIES));
-        expected.add(14, ".types 7573657273010169640000 0000000000000002 null");
-        expected.set(7, expected.get(7).replace("8000000000000024", "8000000000000025"));
-
-        assertThat(write(store)).isEqualTo(expected);
+        assertThat(write(store)).isEqualTo(Files.readAllLines(ENTRIES));
     }
 
     @Test
@@ -153,7 +155,7 @@ class TypedFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"typed-v1.zip", "typed-v2.zip"})
+    @ValueSource(strings = {"typed-v1.zip", "typed-v2.zip", "typed-v3.zip"})
     void goldenStore_opensWithoutARebuild_andFinishesItsBuild(String archive) throws IOException {
         GoldenArchive.unpack(archive, store);
 
