@@ -1,8 +1,9 @@
 /**
  * The LogKV store. Programs use only the package {@code dev.logkv}. The other packages are for the
- * test kit and the command line of the same release, and change without notice.
+ * test kit, the command line and the JCache provider of the same release, and change without
+ * notice.
  */
-@SuppressWarnings("module") // testkit and cli, to which packages are exported, are built later
+@SuppressWarnings("module") // the modules to which packages are exported are built later
 module dev.logkv {
     requires java.management;
     requires jdk.management;
@@ -44,6 +45,7 @@ module dev.logkv {
     exports dev.logkv.engine.table to
             dev.logkv.testkit;
     exports dev.logkv.engine.task to
+            dev.logkv.jcache,
             dev.logkv.testkit;
     exports dev.logkv.engine.tool to
             dev.logkv.cli;

@@ -1,5 +1,6 @@
 package dev.logkv.jcache;
 
+import dev.logkv.engine.task.SpareCarriers;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,7 +24,12 @@ final class KeyLocks {
                             used.users++;
                             return used;
                         });
-        lock.lock();
+        if (!lock.tryLock()) {
+            // The holder runs application code, in which it may have given up its carrier.
+            try (var ignored = SpareCarriers.watch()) {
+                lock.lock();
+            }
+        }
         return new Held(name, lock);
     }
 

@@ -51,14 +51,13 @@ final class Listeners<K, V> {
     }
 
     void deregister(CacheEntryListenerConfiguration<K, V> configuration) {
-        registrations.removeIf(
-                registration -> {
-                    boolean isMeant = registration.configuration.equals(configuration);
-                    if (isMeant) {
-                        Closing.close(registration.listener, registration.filter);
-                    }
-                    return isMeant;
-                });
+        // The list's removeIf would close the listener inside a monitor.
+        for (Registration<K, V> registration : registrations) {
+            if (registration.configuration.equals(configuration)
+                    && registrations.remove(registration)) {
+                Closing.close(registration.listener, registration.filter);
+            }
+        }
     }
 
     /** Deregisters all listeners. Queued asynchronous events are dropped. */

@@ -1,5 +1,6 @@
 package dev.logkv.jcache;
 
+import dev.logkv.engine.task.SpareCarriers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -106,12 +107,24 @@ final class Loading<K, V> {
                         listener.onCompletion();
                     }
                 };
-        Thread.ofVirtual()
-                .name("logkv-cache-loader")
-                .start(
-                        Background.guarded(
-                                load,
-                                failure -> report(failure, isLoaded.get() ? null : listener)));
+        Runnable task =
+                Background.guarded(
+                        load, failure -> report(failure, isLoaded.get() ? null : listener));
+        // The caller may wait for the listener inside a monitor.
+        SpareCarriers.Watch watch = SpareCarriers.watch();
+        try {
+            Thread.ofVirtual()
+                    .name("logkv-cache-loader")
+                    .start(
+                            () -> {
+                                try (watch) {
+                                    task.run();
+                                }
+                            });
+        } catch (OutOfMemoryError e) {
+            watch.close();
+            throw e;
+        }
     }
 
     /** The caller may be waiting for the listener. */

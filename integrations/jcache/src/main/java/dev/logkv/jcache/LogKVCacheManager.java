@@ -3,6 +3,7 @@ package dev.logkv.jcache;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKV;
+import dev.logkv.engine.task.SpareCarriers;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
@@ -76,8 +77,16 @@ final class LogKVCacheManager implements CacheManager {
     }
 
     @Override
-    public synchronized <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
+    public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
             String cacheName, C configuration) {
+        // The application's factories run inside the monitor, and may wait for a virtual thread.
+        try (var ignored = SpareCarriers.watch()) {
+            return create(cacheName, configuration);
+        }
+    }
+
+    private synchronized <K, V> Cache<K, V> create(
+            String cacheName, Configuration<K, V> configuration) {
         checkOpen();
         requireNonNull(cacheName, "cacheName");
         requireNonNull(configuration, "configuration");

@@ -1,0 +1,148 @@
+package dev.logkv.engine.task;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps virtual threads running while a caller waits for application code on another thread.
+ * Thread-safe.
+ *
+ * <p>Before Java 24, a virtual thread keeps its carrier while it waits inside a monitor, or for
+ * one. If the caller holds a monitor, such threads can occupy all carriers, and the virtual thread
+ * that the caller waits for would never run again.
+ *
+ * <p>While a {@link Watch} is open, a platform thread therefore checks the JDK's scheduler. If
+ * virtual threads are queued and all carriers are blocked, it starts a <i>spare carrier</i>: a
+ * platform thread that runs the scheduler's tasks through {@link ForkJoinPool#awaitQuiescence}, and
+ * ends when none is queued. A spare carrier may block too, and then another is started. No setting
+ * of the scheduler changes.
+ */
+public final class SpareCarriers {
+
+    private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
+
+    /** The shortest interval between checks. */
+    private static final long CHECK_NANOS = 1_000_000;
+
+    /** The added interval per spare carrier, which slows their growth during a long wait. */
+    private static final long BACKOFF_NANOS = 30_000;
+
+    /** The delay before each search for the scheduler. Short waits in that time share a watcher. */
+    private static final long SEARCH_NANOS = 10_000_000;
+
+    private static final long NOT_STALLED = -1;
+
+    // Guarded by the class.
+    private static int watches;
+    private static boolean hasWatcher;
+
+    // The state of one watcher thread.
+    private final List<Thread> spares = new ArrayList<>();
+    private @Nullable ForkJoinPool scheduler;
+
+    /** The scheduler's count of tasks run, if the last check found a stall. */
+    private long stalledAt = NOT_STALLED;
+
+    private SpareCarriers() {}
+
+    /** A period in which spare carriers are started. Any thread may close it. */
+    public static final class Watch implements AutoCloseable {
+
+        private boolean isClosed;
+
+        private Watch() {}
+
+        @Override
+        public void close() {
+            synchronized (SpareCarriers.class) {
+                watches -= isClosed ? 0 : 1;
+                isClosed = true;
+            }
+        }
+    }
+
+    /** Opens a watch. It has no effect on Java 24 and later. */
+    public static synchronized Watch watch() {
+        Watch watch = new Watch();
+        if (MONITORS_PIN && !hasWatcher) {
+            try {
+                start("logkv-carrier-watcher", new SpareCarriers()::checkWhileWatched);
+                hasWatcher = true;
+            } catch (OutOfMemoryError e) {
+                // Most waits end without a spare carrier, and the next watch tries again.
+            }
+        }
+        watches++;
+        return watch;
+    }
+
+    private void checkWhileWatched() {
+        while (staysWatcher()) {
+            try {
+                if (scheduler == null) {
+                    LockSupport.parkNanos(SEARCH_NANOS);
+                    scheduler = findScheduler();
+                } else {
+                    LockSupport.parkNanos(CHECK_NANOS + spares.size() * BACKOFF_NANOS);
+                    check(scheduler);
+                }
+            } catch (OutOfMemoryError e) {
+                // The next check tries again.
+            }
+        }
+    }
+
+    private static synchronized boolean staysWatcher() {
+        hasWatcher = watches > 0;
+        return hasWatcher;
+    }
+
+    /** Returns the scheduler of virtual threads, or null if it has no carrier at present. */
+    private static @Nullable ForkJoinPool findScheduler() {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+            root = root.getParent();
+        }
+        Thread[] threads = new Thread[root.activeCount()];
+        root.enumerate(threads);
+        for (Thread thread : threads) {
+            if (thread instanceof ForkJoinWorkerThread worker
+                    && worker.getClass().getName().equals("jdk.internal.misc.CarrierThread")) {
+                return worker.getPool();
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Starts a spare carrier if this check and the last found the same stall. One check is not
+     * enough, because an idle carrier may be waking up.
+     */
+    private void check(ForkJoinPool pool) {
+        spares.removeIf(spare -> !spare.isAlive());
+        boolean isStalled =
+                pool.getRunningThreadCount() == 0
+                        && (pool.hasQueuedSubmissions() || pool.getQueuedTaskCount() > 0)
+                        && spares.stream()
+                                .noneMatch(spare -> spare.getState() == Thread.State.RUNNABLE);
+        long before = stalledAt;
+        stalledAt = isStalled ? pool.getStealCount() : NOT_STALLED;
+        if (isStalled && stalledAt == before) {
+            spares.add(
+                    start("logkv-spare-carrier", () -> pool.awaitQuiescence(0, TimeUnit.SECONDS)));
+        }
+    }
+
+    private static Thread start(String name, Runnable action) {
+        return Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .start(action);
+    }
+}
