@@ -49,6 +49,25 @@ public final class ReadSet {
         return keys.isEmpty() && ranges.isEmpty();
     }
 
+    /** Returns this set's keys and ranges, plus each whole bucket in which another set has more. */
+    public ReadSet widenedBy(ReadSet other) {
+        ReadSet wide = new ReadSet();
+        wide.keys.addAll(keys);
+        ranges.all().forEach(range -> wide.add(range.getKey(), range.getValue()));
+        other.keys.stream().filter(key -> !contains(key)).forEach(wide::addBucketOf);
+        for (Map.Entry<BucketKey, BucketKey> range : other.ranges.all()) {
+            if (!ranges.containsAll(range.getKey(), range.getValue())) {
+                wide.addBucketOf(range.getKey());
+                wide.add(range.getKey(), range.getValue()); // a joined range can span buckets
+            }
+        }
+        return wide;
+    }
+
+    private void addBucketOf(BucketKey key) {
+        add(BucketKey.startOf(key.bucket()), BucketKey.endOf(key.bucket()));
+    }
+
     NavigableSet<BucketKey> keys() {
         return keys;
     }
@@ -58,7 +77,7 @@ public final class ReadSet {
     }
 
     /** Returns whether an operation affects a key or range in this set. */
-    boolean isChangedBy(Operation operation) {
+    public boolean isChangedBy(Operation operation) {
         if (operation.kind() != OperationKind.DELETE_RANGE) {
             return contains(BucketKey.of(operation));
         }

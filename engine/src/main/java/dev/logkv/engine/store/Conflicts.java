@@ -2,12 +2,16 @@ package dev.logkv.engine.store;
 
 import dev.logkv.LogKVException;
 
-/** Counts the failed attempts of one transaction by their cause. Not thread-safe. */
+/**
+ * Counts the failed attempts of one transaction by their cause, and times its body. Not
+ * thread-safe.
+ */
 final class Conflicts {
 
     private int writes;
     private int expiries;
     private boolean isLastExpiry;
+    private long slowestMillis;
 
     void add(LogKVException.Conflict conflict) {
         isLastExpiry = conflict.isExpiry();
@@ -16,6 +20,15 @@ final class Conflicts {
         } else {
             writes++;
         }
+    }
+
+    void addDuration(long millis) {
+        slowestMillis = Math.max(slowestMillis, millis);
+    }
+
+    /** Returns the longest recorded run of the body. */
+    long slowestMillis() {
+        return slowestMillis;
     }
 
     int count() {

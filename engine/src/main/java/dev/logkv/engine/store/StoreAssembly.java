@@ -197,7 +197,7 @@ final class StoreAssembly {
                         manifest.hashSeed(),
                         valueSettings.separatedFrom(),
                         toRebuild);
-        StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures);
+        StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures, health);
         WriteLock writeLock = new WriteLock();
         scheduler.pinHolders(
                 () -> writeLock.isHeldByCurrentThread() || starvationGuard.own() != null);

@@ -22,6 +22,7 @@ import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.Commit;
 import dev.logkv.engine.write.Invitation;
+import dev.logkv.engine.write.WrittenKeys;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.time.Duration;
@@ -340,6 +341,10 @@ final class StoreTransaction implements Transaction {
 
     ReadSet reads() {
         return reads;
+    }
+
+    WrittenKeys written() {
+        return writes.all();
     }
 
     byte[] copyOf(OwnWrites.Write write) {

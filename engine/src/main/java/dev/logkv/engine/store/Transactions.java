@@ -16,12 +16,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs transaction bodies, and retries them on conflict. The first attempts run back to back,
  * because the conflicting writer has already finished; later ones use exponential backoff. After
- * {@value #ATTEMPTS} failed attempts, {@link StarvationGuard} gives the transaction priority, once
- * it loses to another write. Priority does not help against expiry, and would stall writers.
+ * {@value #ATTEMPTS} failed attempts, or fewer slow ones, {@link StarvationGuard} gives the
+ * transaction priority, once it loses to another write. Priority does not help against expiry, and
+ * would stall writers.
  */
 final class Transactions {
 
     private static final int ATTEMPTS = 8;
+
+    /** The time after its first conflict from which a transaction is starved in any case. */
+    private static final long STARVED_MILLIS = 1_000;
+
+    /**
+     * The number of turns before a transaction fails. A body that waits for a conflicting writer
+     * outlasts every turn, and makes the next one longer.
+     */
+    private static final int TURNS = 3;
 
     /** The number of attempts made without a pause. */
     private static final int AT_ONCE = 3;
@@ -70,12 +80,18 @@ final class Transactions {
         Scheduler scheduler = parts.environment().scheduler();
         Conflicts conflicts = new Conflicts();
         long endMillis = Long.MAX_VALUE;
+        long starvedMillis = Long.MAX_VALUE;
         Invitation invitation = null;
         while (true) {
             StoreTransaction transaction = new StoreTransaction(parts, false, invitation);
             try {
                 return runOnce(
-                        callback, body, transaction, durability, conflicts.count() < ATTEMPTS - 1);
+                        callback,
+                        body,
+                        transaction,
+                        durability,
+                        conflicts,
+                        conflicts.count() < ATTEMPTS - 1);
             } catch (LogKVException.Conflict e) {
                 checkOwn(e, transaction);
                 conflicts.add(e);
@@ -85,15 +101,18 @@ final class Transactions {
                 }
             }
             invitation = transaction.next();
+            long now = scheduler.millis();
+            starvedMillis = Math.min(starvedMillis, now + STARVED_MILLIS);
+            boolean isStarved =
+                    conflicts.count() >= ATTEMPTS || (now >= starvedMillis && invitation == null);
+            if (isStarved && !conflicts.isLastExpiry()) {
+                return runWithPriority(callback, body, durability, transaction, conflicts);
+            }
             if (conflicts.count() >= ATTEMPTS) {
-                if (!conflicts.isLastExpiry()) {
-                    return runWithPriority(
-                            callback, body, durability, transaction.reads(), conflicts);
-                }
-                if (scheduler.millis() >= endMillis) {
+                if (now >= endMillis) {
                     throw conflicts.summary();
                 }
-                endMillis = Math.min(endMillis, scheduler.millis() + EXPIRY_RETRY_MILLIS);
+                endMillis = Math.min(endMillis, now + EXPIRY_RETRY_MILLIS);
             }
             if (conflicts.count() >= AT_ONCE && invitation == null) {
                 scheduler.pause(PAUSE_NANOS << (Math.min(conflicts.count(), ATTEMPTS) - AT_ONCE));
@@ -116,28 +135,43 @@ final class Transactions {
         }
     }
 
+    /**
+     * Retries in up to {@value #TURNS} turns. The first turn protects what the previous attempt
+     * read. The later turns also protect each whole bucket in which the attempts read different
+     * keys, because the next attempt's keys are then unknown.
+     *
+     * @param lost the last attempt without priority
+     */
     private <T extends @Nullable Object, X extends Exception> T runWithPriority(
             CallbackKind callback,
             Attempt<T, X> body,
             Durability durability,
-            ReadSet reads,
+            StoreTransaction lost,
             Conflicts conflicts)
             throws X {
-        try (StarvationGuard.Turn turn = parts.isolation().starvationGuard().begin(reads)) {
-            while (true) {
-                StoreTransaction transaction = new StoreTransaction(parts, false, null);
-                try {
-                    return runOnce(callback, body, transaction, durability, false);
-                } catch (LogKVException.Conflict e) {
-                    checkOwn(e, transaction);
-                    conflicts.add(e);
-                    if (turn.isOver()) {
-                        throw conflicts.summary();
+        StarvationGuard guard = parts.isolation().starvationGuard();
+        StoreTransaction transaction = lost;
+        ReadSet widened = lost.reads();
+        for (int turns = 0; turns < TURNS; turns++) {
+            try (var turn =
+                    guard.begin(widened, transaction.written(), conflicts.slowestMillis())) {
+                do {
+                    transaction = new StoreTransaction(parts, false, null);
+                    try {
+                        return runOnce(callback, body, transaction, durability, conflicts, false);
+                    } catch (LogKVException.Conflict e) {
+                        checkOwn(e, transaction);
+                        conflicts.add(e);
                     }
-                }
-                turn.announce(transaction.reads());
+                    widened = widened.widenedBy(transaction.reads());
+                    turn.announce(turns == 0 ? transaction.reads() : widened);
+                } while (!turn.isOver());
+            }
+            if (conflicts.isLastExpiry() && conflicts.count() > ATTEMPTS) {
+                break;
             }
         }
+        throw conflicts.summary();
     }
 
     /**
@@ -155,12 +189,14 @@ final class Transactions {
             Attempt<T, X> body,
             StoreTransaction transaction,
             Durability durability,
+            Conflicts conflicts,
             boolean isRetried)
             throws X {
         T result;
         Scheduler scheduler = parts.environment().scheduler();
         boolean mayBeInvited = isRetried && durability == Durability.SYNC;
-        long began = mayBeInvited ? scheduler.millis() : 0;
+        boolean isTimed = mayBeInvited || conflicts.count() > 0; // the usual case reads no clock
+        long began = isTimed ? scheduler.millis() : 0;
         try {
             parts.isolation().scope().enter(callback);
             result = body.run(transaction);
@@ -174,9 +210,10 @@ final class Transactions {
         } finally {
             parts.isolation().scope().exit();
         }
+        long millis = isTimed ? scheduler.millis() - began : 0;
+        conflicts.addDuration(millis);
         if (transaction.end()) { // the body may have closed it to abort
-            transaction.commitNow(
-                    durability, mayBeInvited && scheduler.millis() - began <= QUICK_MILLIS);
+            transaction.commitNow(durability, mayBeInvited && millis <= QUICK_MILLIS);
         }
         return result;
     }

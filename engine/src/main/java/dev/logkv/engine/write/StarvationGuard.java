@@ -1,62 +1,107 @@
 package dev.logkv.engine.write;
 
 import dev.logkv.Latencies.Cause;
+import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Stall;
+import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.SpareCarriers;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives priority to a starved transaction, one that has repeatedly lost conflicts. The transaction
- * announces its read set, and other writes that may change it wait briefly before they take the
- * write lock. One transaction at a time has priority. Thread-safe.
+ * Gives priority to starved transactions, which have repeatedly lost conflicts. Such a transaction
+ * takes a <i>turn</i> and announces its read set. Other writes that may change that set wait for
+ * the end of the turn before they take the write lock. Thread-safe.
+ *
+ * <p>Transactions that conflict with each other get their turns in order of arrival. The turns of
+ * unrelated transactions overlap. A turn times out after a multiple of the time that its function
+ * has needed before, so a slow function can finish, and one that hangs releases the writers.
+ *
+ * <p>A write waits only for the turns that had begun when it arrived, so a line of transactions
+ * cannot starve it. It may therefore be written during a later turn, and spoil one attempt there.
+ * The guard affects only progress: every commit is still checked for conflicts.
  */
 public final class StarvationGuard {
 
-    /** The longest that a transaction has priority, excluding its waits for synced commits. */
-    private static final long MILLIS_MAX = 100;
+    /** The timeout of a turn for a function that takes no time. */
+    private static final long TURN_MILLIS_MIN = 100;
 
-    /** The limit including those waits: several fsyncs on a slow disk. */
-    private static final long MILLIS_MAX_IN_ALL = 5_000;
+    /** The longest timeout of a turn. */
+    private static final long TURN_MILLIS_MAX = 60_000;
 
-    /** The polling interval while the end of a turn is unknown. */
+    /** How many attempts fit into a turn. Some may be spoiled, or slower than the earlier ones. */
+    private static final int TURN_ATTEMPTS = 4;
+
+    /** The most that waits for synced commits add to a turn: several fsyncs on a slow disk. */
+    private static final long SYNC_MILLIS_MAX = 5_000;
+
+    /** A turn begins with a pause of one attempt's duration divided by this. */
+    private static final int SETTLE_DIVISOR = 8;
+
+    /** The longest such pause: enough to wake a writer and fsync its write. */
+    private static final long SETTLE_MILLIS_MAX = 50;
+
+    /** The polling interval while a synced commit prolongs a turn. */
     private static final long POLL_MILLIS = 10;
 
     private static final long NOT_SYNCING = Long.MAX_VALUE;
 
     private final Scheduler scheduler;
     private final Measures measures;
+    private final Health health;
 
-    /** The current turn, or null. */
-    private volatile @Nullable Turn turn;
+    /** The waiting and begun turns, by ticket. */
+    private final NavigableMap<Long, Turn> line = new ConcurrentSkipListMap<>();
 
-    /** The number of turns so far. */
-    private volatile long turns;
+    /** The begun turns, oldest first. Replaced under the monitor, and read without allocating. */
+    private volatile Turn[] begun = {};
 
-    /** Completes when the last thread that has asked for a turn gets it. Guarded by this. */
-    private @Nullable CompletableFuture<@Nullable Void> lastInLine;
+    /** Guarded by this. */
+    private long nextTicket;
 
-    public StarvationGuard(Scheduler scheduler, Measures measures) {
+    /** How long the latest finished turn took. */
+    private volatile long latestTurnMillis = Long.MAX_VALUE;
+
+    public StarvationGuard(Scheduler scheduler, Measures measures, Health health) {
         this.scheduler = scheduler;
         this.measures = measures;
+        this.health = health;
     }
 
     /** The period in which one transaction has priority. Owned by the thread that began it. */
     public final class Turn implements AutoCloseable {
 
         private final Thread owner = Thread.currentThread();
-        private final long lastMillis = scheduler.millis() + MILLIS_MAX_IN_ALL;
-        private volatile long endMillis = scheduler.millis() + MILLIS_MAX;
+
+        /** The position in the line. */
+        private final long ticket = nextTicket++;
+
+        private final WrittenKeys writes;
+
+        private long beganMillis;
+
+        // When the turn times out, and how far synced commits can postpone that.
+        private volatile long endMillis = Long.MAX_VALUE;
+        private volatile long lastMillis = Long.MAX_VALUE;
 
         /** When the pending synced commit began. Its wait for the disk does not use up the turn. */
         private volatile long syncBeganMillis = NOT_SYNCING;
 
+        private final CompletableFuture<@Nullable Void> served = new CompletableFuture<>();
         private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
         private volatile ReadSet reads;
 
-        private Turn(ReadSet reads) {
+        private Turn(ReadSet reads, WrittenKeys writes) {
+            this.writes = writes;
             this.reads = reads;
         }
 
@@ -65,10 +110,13 @@ public final class StarvationGuard {
             this.reads = reads;
         }
 
-        /** Returns whether this turn has timed out, so that other writers no longer wait. */
+        /** Returns whether this turn has ended or timed out, or the store is closed. */
         public boolean isOver() {
             long now = scheduler.millis();
-            return now >= lastMillis || Math.min(now, syncBeganMillis) >= endMillis;
+            return now >= lastMillis
+                    || Math.min(now, syncBeganMillis) >= endMillis
+                    || ended.isDone()
+                    || health.isClosed();
         }
 
         /** Pauses this turn's clock for a synced commit, until {@link #endSync}. */
@@ -84,92 +132,144 @@ public final class StarvationGuard {
 
         @Override
         public void close() {
-            synchronized (StarvationGuard.this) {
-                if (turn == this) {
-                    turn = null;
-                }
-            }
+            latestTurnMillis = Math.max(0, scheduler.millis() - beganMillis);
             ended.complete(null);
+            served.complete(null);
+            try {
+                line.remove(ticket);
+                publish(this);
+            } catch (OutOfMemoryError e) {
+                // An ended turn delays no writer, and a committed transaction must not throw.
+            }
         }
 
+        /**
+         * Starts the clock, holds back new writers, and pauses for the writes that have already
+         * passed the guard. The latest turn limits that pause, because attempts can seem slow
+         * merely through competing for the processors.
+         */
+        private void start(long attemptMillis) {
+            long millis = TURN_MILLIS_MIN + TURN_ATTEMPTS * attemptMillis;
+            beganMillis = scheduler.millis();
+            endMillis = beganMillis + Math.min(millis, TURN_MILLIS_MAX);
+            lastMillis = endMillis + SYNC_MILLIS_MAX;
+            publish(this);
+            served.complete(null);
+            long settleMillis = Math.min(attemptMillis, latestTurnMillis) / SETTLE_DIVISOR;
+            scheduler.pause(Math.min(settleMillis, SETTLE_MILLIS_MAX) * 1_000_000);
+        }
+
+        private boolean conflictsWith(Turn other) {
+            return writes.mayChange(other.reads) || other.writes.mayChange(reads);
+        }
+
+        /** Waits for the end of this turn, whose owner may need a carrier to get there. */
         private void await() {
-            try (Stall ignored = measures.stall(Cause.PRECEDENCE)) {
-                long left = endMillis - scheduler.millis();
-                while (!scheduler.await(ended, Math.max(1, left)) && !isOver()) {
-                    left = POLL_MILLIS;
+            if (isOver()) {
+                return;
+            }
+            try (Stall ignored = measures.stall(Cause.PRECEDENCE);
+                    var unused = SpareCarriers.watch()) {
+                scheduler.await(served); // a long line does not poll
+                long left;
+                do {
+                    left = Math.min(endMillis - scheduler.millis(), Scheduler.WATCH_MILLIS);
+                } while (!scheduler.await(ended, left > 0 ? left : POLL_MILLIS) && !isOver());
+            }
+        }
+    }
+
+    /**
+     * Repeats an attempt that reads and changes a range, until it succeeds. Each turn follows an
+     * attempt without priority, which gives its length. A turn has two attempts, because a write
+     * that has passed the guard may spoil one.
+     */
+    public void retry(BucketKey from, BucketKey to, BooleanSupplier attempt) {
+        ReadSet reads = new ReadSet();
+        reads.add(from, to);
+        WrittenKeys writes = new WrittenKeys();
+        writes.addPossible(from, to);
+        for (long began = scheduler.millis(); !attempt.getAsBoolean(); began = scheduler.millis()) {
+            try (Turn ignored = begin(reads, writes, scheduler.millis() - began)) {
+                for (int i = 0; i < 2; i++) {
+                    if (attempt.getAsBoolean()) {
+                        return;
+                    }
                 }
             }
         }
     }
 
     /**
-     * Waits until no other transaction has priority, and begins a turn. Callers stand in line, and
-     * only the first watches the current turn. Otherwise the end of each turn would wake all of
-     * them.
+     * Waits for the turns of conflicting transactions that arrived earlier, and begins a turn.
      *
-     * @param reads the read set of the last attempt, which must not be modified afterwards
+     * @param reads the expected read set, which must not be modified afterwards
+     * @param writes the expected write set, which must not be modified afterwards
+     * @param attemptMillis the duration of the slowest attempt so far
      */
-    public Turn begin(ReadSet reads) {
-        CompletableFuture<@Nullable Void> served = new CompletableFuture<>();
-        CompletableFuture<@Nullable Void> ahead;
-        synchronized (this) {
-            ahead = lastInLine;
-            lastInLine = served;
-        }
+    public Turn begin(ReadSet reads, WrittenKeys writes, long attemptMillis) {
+        StackHeadroom.check(); // a turn that neither begins nor closes would block the line
+        Turn own = null;
         try {
-            // The line may be long. If it stops moving, a thread in it has been lost.
-            long seen = -1;
-            while (ahead != null && seen != turns && !ahead.isDone()) {
-                seen = turns;
-                scheduler.await(ahead, 2 * MILLIS_MAX_IN_ALL);
+            synchronized (this) {
+                own = new Turn(reads, writes);
+                line.put(own.ticket, own);
             }
-            return take(reads);
-        } finally {
-            served.complete(null);
+            // Waiting for the nearest turn first lets the end of a turn wake only its successor.
+            for (Turn earlier : line.headMap(own.ticket, false).descendingMap().values()) {
+                if (earlier.conflictsWith(own)) {
+                    earlier.await();
+                }
+            }
+            own.start(attemptMillis);
+            return own;
+        } catch (Throwable failure) {
+            if (own != null) {
+                own.close();
+            }
+            throw failure;
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the monitor
-    private Turn take(ReadSet reads) {
-        while (true) {
-            Turn present;
-            synchronized (this) {
-                present = turn;
-                if (present == null || present.isOver()) {
-                    Turn own = new Turn(reads);
-                    turn = own;
-                    turns++;
-                    return own;
-                }
-            }
-            present.await();
-        }
+    /** Adds a turn to the begun turns, and removes all that have ended. */
+    private synchronized void publish(Turn changed) {
+        List<Turn> turns = new ArrayList<>(Arrays.asList(begun));
+        turns.add(changed);
+        turns.removeIf(turn -> turn.ended.isDone());
+        begun = turns.toArray(new Turn[0]);
     }
 
     /** Returns whether a transaction has a turn. If not, {@link #giveWay} does nothing. */
     boolean hasTurn() {
-        return turn != null;
+        return begun.length > 0;
     }
 
-    /** Returns the turn of the calling thread, or null if it has none. */
+    /** Returns the turn of the calling thread, or null if it has none. Does not allocate. */
     public @Nullable Turn own() {
-        Turn present = turn;
-        return present != null && present.owner == Thread.currentThread() ? present : null;
+        for (Turn turn : begun) {
+            if (turn.owner == Thread.currentThread() && !turn.ended.isDone()) {
+                return turn;
+            }
+        }
+        return null;
     }
 
     /**
-     * Waits if a mutation may change the read set of another thread's priority transaction. Runs on
-     * the writer's thread, with no lock held.
+     * Waits for the turns of other threads whose read sets a mutation may change. The owner of a
+     * turn waits only for older turns, so two owners never wait for each other. Runs on the
+     * writer's thread, outside the write lock.
      */
     void giveWay(Mutation mutation) {
-        Turn present = turn;
-        if (present == null || present.isOver() || present.owner == Thread.currentThread()) {
-            return;
-        }
-        WrittenKeys written = new WrittenKeys();
-        mutation.addKeys(written);
-        if (written.mayChange(present.reads)) {
-            present.await();
+        for (Turn turn : begun) {
+            if (turn.isOver()) {
+                continue;
+            }
+            if (turn.owner == Thread.currentThread()) {
+                return;
+            }
+            if (WrittenKeys.mayChange(mutation, turn.reads)) {
+                turn.await();
+            }
         }
     }
 

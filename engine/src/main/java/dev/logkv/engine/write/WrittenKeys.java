@@ -2,7 +2,11 @@ package dev.logkv.engine.write;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.JoinedRanges;
+import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.read.ReadSet;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,6 +16,9 @@ import java.util.Set;
  * detect conflicts with read sets. Not thread-safe.
  */
 public final class WrittenKeys {
+
+    /** The largest batch that is decoded to find its keys. Decoding needs a native copy. */
+    private static final int DECODED_BYTES_MAX = 64 << 10;
 
     private final Set<BucketKey> keys = new HashSet<>();
     private final JoinedRanges deleted = new JoinedRanges();
@@ -41,6 +48,33 @@ public final class WrittenKeys {
         keys.addAll(others.keys);
         others.deleted.all().forEach(range -> deleted.add(range.getKey(), range.getValue()));
         others.possible.all().forEach(range -> possible.add(range.getKey(), range.getValue()));
+    }
+
+    /**
+     * Returns whether a mutation may change a read set. A small batch is compared key by key. For
+     * example, a batch that reserves ids shares its bucket with a row that all typed writes read.
+     */
+    static boolean mayChange(Mutation mutation, ReadSet reads) {
+        WrittenKeys written = new WrittenKeys();
+        mutation.addKeys(written);
+        return written.mayChange(reads)
+                && (!(mutation instanceof Mutation.Several batch)
+                        || batch.length() > DECODED_BYTES_MAX
+                        || changes(batch, reads));
+    }
+
+    private static boolean changes(Mutation.Several batch, ReadSet reads) {
+        try (Arena arena = Arena.ofConfined()) { // Operation's hot paths must see no heap segment
+            MemorySegment bytes = arena.allocate(batch.length(), 1);
+            MemorySegment.copy(batch.encoded(), 0, bytes, ValueLayout.JAVA_BYTE, 0, batch.length());
+            Operation operation = new Operation();
+            for (long at = 0; at < batch.length(); at = operation.end()) {
+                if (reads.isChangedBy(operation.at(bytes, at))) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /** Returns whether these writes may change the read set. */

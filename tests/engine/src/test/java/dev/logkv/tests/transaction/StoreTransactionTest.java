@@ -387,27 +387,6 @@ class StoreTransactionTest {
         slow.db().close();
     }
 
-    /**
-     * Each run reads a new key, which its priority does not protect. The retries must still end.
-     */
-    @Test
-    void transact_cannotWin_endsWithConflict() {
-        AtomicInteger runs = new AtomicInteger();
-        assertThatExceptionOfType(LogKVException.Conflict.class)
-                .isThrownBy(
-                        () ->
-                                db.transact(
-                                        transaction -> {
-                                            byte[] key = bytes("run " + runs.incrementAndGet());
-                                            transaction.get(key);
-                                            inAnotherThread(() -> db.put(key, key));
-                                            transaction.put(bytes("b"), key);
-                                            return null;
-                                        }));
-        assertThat(runs.get()).isGreaterThan(8);
-        assertThat(db.get(bytes("b"))).isNull();
-    }
-
     private static void inAnotherThread(Runnable action) {
         join(Thread.startVirtualThread(action));
     }
