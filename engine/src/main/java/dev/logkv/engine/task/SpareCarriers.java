@@ -59,10 +59,7 @@ public final class SpareCarriers {
 
         @Override
         public void close() {
-            synchronized (SpareCarriers.class) {
-                watches -= isClosed ? 0 : 1;
-                isClosed = true;
-            }
+            end(this);
         }
     }
 
@@ -79,6 +76,13 @@ public final class SpareCarriers {
         }
         watches++;
         return watch;
+    }
+
+    private static synchronized void end(Watch watch) {
+        if (!watch.isClosed) {
+            watch.isClosed = true;
+            watches--;
+        }
     }
 
     private void checkWhileWatched() {
