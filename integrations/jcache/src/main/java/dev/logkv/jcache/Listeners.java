@@ -52,7 +52,7 @@ final class Listeners<K, V> {
 
     void deregister(CacheEntryListenerConfiguration<K, V> configuration) {
         // The list's removeIf would close the listener inside a monitor.
-        for (Registration<K, V> registration : registrations) {
+        for (Registration<K, V> registration : List.copyOf(registrations)) {
             if (registration.configuration.equals(configuration)
                     && registrations.remove(registration)) {
                 Closing.close(registration.listener, registration.filter);
