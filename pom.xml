@@ -276,11 +276,11 @@
     </dependencyManagement>
 
     <dependencies>
-        <!-- Annotations only: needed to compile, never at run time (requires static). -->
+        <!-- Users inherit these annotations, because Kotlin needs their classes to compile against the API.
+             No module needs them at run time (requires static). -->
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
-            <scope>provided</scope>
         </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests LogKV as a dependency of external programs: on the class path, on the module path, nested in a
-# Spring Boot jar, in a jlink image, in the README's example, and on JDK 21. It installs the last commit from a
-# clone, which is deleted before those programs are built.
+# Spring Boot jar, in a jlink image, in the README's example, from Kotlin, with Gradle, and on JDK 21. It installs the
+# last commit from a clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
@@ -46,6 +46,7 @@ cp -R "$root/.ci/consumer" "$work/consumer"
 cd "$work/consumer"
 maven -Dlogkv.version="$version" package
 java=$JAVA_HOME/bin/java
+rm target/lib/jspecify-*.jar # the project inherits the annotations, but must run without them
 
 expect "class path" "10000 entries, LZ4, class path" \
     "$java" -cp "target/consumer.jar:target/lib/*" example.Consumer "$work/a" LZ4
@@ -78,6 +79,16 @@ readme xml | grep -qF "<version>$version</version>" || {
 
 expect "sources for an IDE" "dev/logkv/TypedBucket.java" \
     "$JAVA_HOME/bin/jar" tf "$repository/dev/logkv/logkv/$version/logkv-$version-sources.jar" dev/logkv/TypedBucket.java
+
+cp -R "$root/.ci/consumer-kotlin" "$work/consumer-kotlin"
+cd "$work/consumer-kotlin"
+maven -Dlogkv.version="$version" compile
+expect "Kotlin" "open, Ada, null" "$java" -cp "target/classes:$(cat target/class-path)" example.MainKt
+
+cp -R "$root/.ci/consumer-gradle" "$work/consumer-gradle"
+cd "$work/consumer-gradle"
+gradle --quiet --no-daemon --gradle-user-home "$work/gradle" -Dmaven.repo.local="$repository" -PlogkvVersion="$version" installDist >"$work/log"
+expect "Gradle" "open, null" build/install/consumer-gradle/bin/consumer-gradle
 
 cp -R "$root/.ci/consumer-21" "$work/consumer-21"
 cd "$work/consumer-21"

@@ -57,7 +57,7 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-micrometer</artifactId>
         </dependency>
-        <!-- Without the protobuf format, client-side percentiles and annotations, which are not used. -->
+        <!-- Without the protobuf format and client-side percentiles, which are not used. -->
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-registry-prometheus</artifactId>
@@ -70,10 +70,6 @@
                 <exclusion>
                     <groupId>org.hdrhistogram</groupId>
                     <artifactId>HdrHistogram</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.jspecify</groupId>
-                    <artifactId>jspecify</artifactId>
                 </exclusion>
             </exclusions>
         </dependency>
