@@ -13,6 +13,8 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.Expiries;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -42,7 +44,11 @@ public final class CasCommand implements Callable<Integer> {
     /** The expected state of the key; exactly one option is required. */
     private static final class Expected {
 
-        @Option(names = "--expect", paramLabel = "VALUE", description = "Expected current value.")
+        @Option(
+                names = "--expect",
+                paramLabel = "VALUE",
+                description =
+                        "Expected current value; of a typed record, all that 'get --json' prints.")
         private @Nullable String value;
 
         @Option(names = "--absent", description = "The key must not exist.")
@@ -56,7 +62,10 @@ public final class CasCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "KEY", description = "Key to change.")
     private String key;
 
-    @Parameters(index = "2", paramLabel = "NEXT", description = "New value.")
+    @Parameters(
+            index = "2",
+            paramLabel = "NEXT",
+            description = "New value. A typed record keeps the components that it omits.")
     private String next;
 
     @ArgGroup(multiplicity = "1")
@@ -84,11 +93,16 @@ public final class CasCommand implements Callable<Integer> {
             BucketText text = json.text(db, bucket);
             Bucket target = bucket.create(db);
             byte[] keyBytes = text.key(keyField, isNew);
-            byte[] nextBytes = text.value(nextField, true);
             byte[] present = isNew ? null : target.get(keyBytes);
+            // The write happens only over the expected value, so that supplies the omitted
+            // components.
+            byte[] base = wanted == null ? null : text.value(wanted, false);
+            byte[] nextBytes = text.mergingWith(_ -> base).merged(keyBytes, nextField);
+            Instant oldExpiry = isNew ? null : Expiries.of(target, keyBytes);
             if ((wanted == null || text.matches(present, wanted))
                     && target.compareAndSet(
                             keyBytes, present, nextBytes, ttl.expiry(), sync.durability())) {
+                ttl.warnIfDropped(key, oldExpiry, context.streams());
                 return ExitCodes.OK;
             }
             return context.absent(
@@ -96,7 +110,10 @@ public final class CasCommand implements Callable<Integer> {
                             ? "nothing stored: the key '" + key + "' exists"
                             : "nothing stored: '"
                                     + key
-                                    + "' has a different value, or does not exist");
+                                    + "' has a different value, or does not exist"
+                                    + (text.hasRecords()
+                                            ? "; --expect needs the entire record"
+                                            : ""));
         }
     }
 }

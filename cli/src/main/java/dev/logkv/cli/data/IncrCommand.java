@@ -14,8 +14,10 @@ import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.cli.record.Expiries;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -86,7 +88,10 @@ public final class IncrCommand implements Callable<Integer> {
                     hex.isSet() && binary
                             ? BucketText.RAW
                             : new BucketText(session.db(), bucket.name(), "--hex --binary");
-            sum = add(target, text.key(keyField, true), text);
+            byte[] keyBytes = text.key(keyField, true);
+            Instant oldExpiry = Expiries.of(target, keyBytes);
+            sum = add(target, keyBytes, text);
+            ttl.warnIfDropped(key, oldExpiry, context.streams());
         }
         Output out = context.streams().out();
         out.line(Long.toString(sum));

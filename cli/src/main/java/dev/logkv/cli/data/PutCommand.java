@@ -7,20 +7,20 @@ import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.option.BucketArguments;
-import dev.logkv.cli.option.DurationConverter;
+import dev.logkv.cli.option.ExpiryArguments;
 import dev.logkv.cli.option.HexArgument;
 import dev.logkv.cli.option.JsonArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.Expiries;
 import java.io.IOException;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
@@ -28,7 +28,9 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "put",
         header = "Store a value under a key.",
-        description = "Overwrites any existing value. Creates the store if it does not exist.",
+        description =
+                "Overwrites any existing value, but a typed record keeps the components that VALUE omits; null clears one."
+                        + " Creates the store if it does not exist.",
         footer = {
             "",
             "Examples:",
@@ -56,15 +58,7 @@ public final class PutCommand implements Callable<Integer> {
 
     @Mixin private BucketArguments bucket;
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description =
-                    "Time after which the entry expires: 500ms, 30s, 10m, 2h, 7d or ISO 8601 like"
-                            + " PT1H30M.")
-    private @Nullable Duration timeToLive;
-
+    @Mixin private ExpiryArguments ttl;
     @Mixin private SyncArgument sync;
     @Mixin private HexArgument hex;
     @Mixin private JsonArgument json;
@@ -75,10 +69,11 @@ public final class PutCommand implements Callable<Integer> {
         Field valueField = valueField();
         try (Stores.Session session = json.isSet(hex) ? store.openExisting() : store.open()) {
             BucketText text = json.text(session.db(), bucket);
-            put(
-                    bucket.create(session.db()),
-                    text.key(keyField, true),
-                    text.value(valueField, true));
+            Bucket target = bucket.create(session.db());
+            byte[] keyBytes = text.key(keyField, true);
+            Instant oldExpiry = Expiries.of(target, keyBytes);
+            put(target, keyBytes, text.merged(keyBytes, valueField), oldExpiry);
+            ttl.warnIfDropped(key, oldExpiry, context.streams());
         }
         return ExitCodes.OK;
     }
@@ -92,12 +87,14 @@ public final class PutCommand implements Callable<Integer> {
                 : json.value(value, hex);
     }
 
-    private void put(Bucket target, byte[] keyBytes, byte[] valueBytes) {
+    private void put(
+            Bucket target, byte[] keyBytes, byte[] valueBytes, @Nullable Instant oldExpiry) {
         Durability durability = sync.durability();
-        if (timeToLive == null) {
+        Instant expiry = ttl.expiry().resolve(oldExpiry, Instant.now());
+        if (expiry == null) {
             target.put(keyBytes, valueBytes, durability);
         } else {
-            target.put(keyBytes, valueBytes, timeToLive, durability);
+            target.put(keyBytes, valueBytes, expiry, durability);
         }
     }
 }

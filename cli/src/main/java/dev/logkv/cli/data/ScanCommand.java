@@ -88,6 +88,6 @@ public final class ScanCommand implements Callable<Integer> {
     private String line(Cursor cursor, TypedJson records) {
         return keysOnly
                 ? records.key(cursor.key())
-                : records.entry(cursor.key(), cursor.value(), cursor.expiry());
+                : records.entry(cursor.key(), cursor.value(), cursor.expiry(), false);
     }
 }

@@ -70,7 +70,7 @@ public final class ApplyCommand implements Callable<Integer> {
         return new BatchFile(context.streams(), file)
                 .store(
                         store::open,
-                        db -> new BatchWriter(db, sync.durability(), new AppliedChanges(db)),
+                        db -> new BatchWriter(db, sync.durability(), new AppliedChanges(db), false),
                         quiet.isSet());
     }
 

@@ -81,6 +81,8 @@ final class BatchFile {
             throw e instanceof BadRecordException bad
                     ? CommandFailure.of(bad, message)
                     : CommandFailure.badInput(message);
+        } finally {
+            writer.overwrites().report(streams);
         }
         String problem = writer.incompleteness();
         if (problem != null) {

@@ -9,6 +9,7 @@ import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BatchLine;
 import dev.logkv.cli.record.BatchReader;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.Overwrites;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class BatchWriter {
     private boolean hasRedisKeys;
 
     private final Map<String, BucketText> texts = new HashMap<>();
+    private final Overwrites overwrites;
 
     private boolean hasRead;
     private long operations;
@@ -47,11 +49,17 @@ final class BatchWriter {
      * Creates a writer.
      *
      * @param applied the replication state, or null if the batches do not come from a change feed
+     * @param keepsExpiry whether a put without an expiry takes that of the overwritten entry
      */
-    BatchWriter(LogKV db, Durability durability, @Nullable AppliedChanges applied) {
+    BatchWriter(
+            LogKV db,
+            Durability durability,
+            @Nullable AppliedChanges applied,
+            boolean keepsExpiry) {
         this.db = db;
         this.durability = durability;
         this.applied = applied;
+        overwrites = new Overwrites(db, keepsExpiry);
         hasRedisKeys = applied == null && ReservedBuckets.areUsed(db);
     }
 
@@ -65,11 +73,7 @@ final class BatchWriter {
      */
     void run(BatchReader lines, Runnable onLine) throws IOException, BadRecordException {
         if (applied == null) {
-            lines.convertWith(
-                    name ->
-                            texts.computeIfAbsent(
-                                    name,
-                                    _ -> new BucketText(db, name, "keyHex, valueHex and so on")));
+            lines.convertWith(name -> texts.computeIfAbsent(name, this::text));
         }
         for (BatchLine line = lines.next(); line != null; line = lines.next()) {
             onLine.run();
@@ -92,11 +96,11 @@ final class BatchWriter {
                 }
                 case BatchLine.Operation(Change change) -> {
                     checkAlone(alone, lines);
-                    changes.add(change);
+                    add(change);
                 }
                 case BatchLine.Part first -> {
                     checkAlone(alone, lines);
-                    changes.add(ValueParts.join(first, lines));
+                    add(ValueParts.join(first, lines));
                     if (isReserved(changes.getLast())) {
                         throw reserved(changes.getLast(), lines);
                     }
@@ -113,6 +117,16 @@ final class BatchWriter {
         if (applied == null) {
             commit(BatchLine.Commit.PLAIN);
         }
+    }
+
+    private BucketText text(String bucket) {
+        return new BucketText(db, bucket, "keyHex, valueHex and so on")
+                .mergingWith(overwrites.in(bucket)::value);
+    }
+
+    /** Adds a change to the batch. The changes of a feed are replicated as they are. */
+    private void add(Change change) {
+        changes.add(applied == null ? overwrites.in(change.bucket()).add(change) : change);
     }
 
     private boolean isReserved(Change change) {
@@ -157,6 +171,7 @@ final class BatchWriter {
                     }
                 },
                 durability);
+        overwrites.committed();
         if (alone != null && durability == Durability.SYNC) {
             db.sync();
         }
@@ -197,6 +212,10 @@ final class BatchWriter {
     /** Returns whether {@link #run} skipped a last batch that had no commit line. */
     boolean hasCutBatch() {
         return applied != null && (alone != null || !changes.isEmpty());
+    }
+
+    Overwrites overwrites() {
+        return overwrites;
     }
 
     /** Returns how many operations were applied. */

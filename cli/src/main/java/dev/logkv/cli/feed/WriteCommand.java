@@ -2,6 +2,7 @@ package dev.logkv.cli.feed;
 
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.option.KeepTtlArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
@@ -34,7 +35,7 @@ import picocli.CommandLine.ParentCommand;
                     + " and \"toHex\". A dropBucket must be alone in its batch, and so must"
                     + " {\"op\":\"clear\"}, which deletes all data.",
             "In a typed bucket, keys, bounds and values are given by their types, as"
-                    + " 'logkv scan --json' prints them.",
+                    + " 'logkv scan --json' prints them. A record keeps the components that a put omits.",
             "A malformed line stops the command. Its batch is not stored; all earlier"
                     + " batches are."
         },
@@ -55,6 +56,7 @@ public final class WriteCommand implements Callable<Integer> {
             description = "File to read, or '-' for standard input.")
     private InputFile file;
 
+    @Mixin private KeepTtlArgument keepTtl;
     @Mixin private SyncArgument sync;
     @Mixin private QuietArgument quiet;
 
@@ -63,7 +65,7 @@ public final class WriteCommand implements Callable<Integer> {
         return new BatchFile(context.streams(), file)
                 .store(
                         store::open,
-                        db -> new BatchWriter(db, sync.durability(), null),
+                        db -> new BatchWriter(db, sync.durability(), null, keepTtl.isSet()),
                         quiet.isSet());
     }
 }

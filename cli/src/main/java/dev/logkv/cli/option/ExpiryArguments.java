@@ -1,7 +1,9 @@
 package dev.logkv.cli.option;
 
 import dev.logkv.Expiry;
+import dev.logkv.cli.console.Streams;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -12,7 +14,8 @@ public final class ExpiryArguments {
             names = "--ttl",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Time after which the new value expires: 500ms, 30s, 10m, 2h or 7d.")
+            description =
+                    "Time after which the new value expires: 500ms, 30s, 10m, 2h, 7d or ISO 8601 like PT1H30M.")
     private @Nullable Duration timeToLive;
 
     @Option(
@@ -26,5 +29,14 @@ public final class ExpiryArguments {
             return keeps ? Expiry.keep() : Expiry.never();
         }
         return keeps ? Expiry.keepOrAfter(timeToLive) : Expiry.after(timeToLive);
+    }
+
+    /** Warns after a write if the overwritten entry had an expiry, and the new one has none. */
+    public void warnIfDropped(String key, @Nullable Instant old, Streams streams) {
+        if (old != null && timeToLive == null && !keeps) {
+            streams.say(
+                    "the expiry of '%s' at %s was dropped; --keep-ttl keeps an expiry, and --ttl sets one"
+                            .formatted(key, old));
+        }
     }
 }

@@ -38,14 +38,20 @@ public final class TypedJson {
         return text(key, () -> codecs.values().decode(value));
     }
 
-    /** Returns an entry as a JSON object. */
-    public String entry(byte[] key, byte[] value, @Nullable Instant expiry) {
+    /**
+     * Returns an entry as a JSON object.
+     *
+     * @param isExport whether to mark a record that lacks a component, as an older release's does.
+     *     An import then restores it exactly, and does not keep a later value of that component
+     */
+    public String entry(byte[] key, byte[] value, @Nullable Instant expiry, boolean isExport) {
         return text(
                 key,
                 () -> {
                     var entry = new LinkedHashMap<String, Object>();
                     entry.put("key", codecs.keys().decode(key));
-                    entry.put("value", codecs.values().decode(value));
+                    Runnable onPartial = isExport ? () -> entry.put("merge", false) : () -> {};
+                    entry.put("value", codecs.values().decode(value, onPartial));
                     if (expiry != null) {
                         entry.put("expiry", expiry);
                     }

@@ -137,12 +137,11 @@ public final class BatchReader implements Closeable {
         BucketText ofValue = isAfterPart ? BucketText.RAW : text;
         isAfterPart = false;
         return switch (operation) {
-            case "put" ->
-                    new Change.Put(
-                            bucket,
-                            checked(text.key(needed("key", text), true)),
-                            ofValue.value(needed("value", ofValue), true),
-                            takeExpiry());
+            case "put" -> {
+                byte[] key = checked(text.key(needed("key", text), true));
+                byte[] value = ofValue.merged(key, needed("value", ofValue));
+                yield new Change.Put(bucket, key, value, takeExpiry());
+            }
             case "delete" ->
                     new Change.Delete(bucket, checked(text.key(needed("key", text), false)));
             case "deleteRange" -> new Change.DeleteRange(bucket, takeRange(text));

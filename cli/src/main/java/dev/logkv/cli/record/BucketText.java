@@ -10,7 +10,9 @@ import dev.logkv.cli.console.KeyText;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -82,12 +84,23 @@ public final class BucketText {
     private final String rawForm;
     private @Nullable StoredCodecs codecs;
     private boolean isRead;
+    private Function<byte[], byte @Nullable []> overwritten = this::stored;
 
-    /** Takes the way to pass raw bytes, which refusals name. */
+    /**
+     * Creates the conversion for a bucket.
+     *
+     * @param rawForm the option that errors suggest for raw bytes
+     */
     public BucketText(@Nullable LogKV db, String bucket, String rawForm) {
         this.db = db;
         this.bucket = bucket;
         this.rawForm = rawForm;
+    }
+
+    /** Sets the lookup of the values that {@link #merged} reads. The default reads the bucket. */
+    public BucketText mergingWith(Function<byte[], byte @Nullable []> lookup) {
+        overwritten = lookup;
+        return this;
     }
 
     /** Returns the bucket's recorded codecs, or null. */
@@ -128,6 +141,32 @@ public final class BucketText {
     /** Returns a value; see {@link #key}. */
     public byte[] value(Field field, boolean isNew) {
         return convert(field, false, (type, tree) -> type.encode(tree, isNew));
+    }
+
+    /** Returns the value to put under a key. A typed record keeps the components that it omits. */
+    public byte[] merged(byte[] key, Field field) {
+        return convert(
+                field, false, (type, tree) -> type.merge(tree, () -> overwritten.apply(key)));
+    }
+
+    /** Returns whether a key has a record whose components {@link #merged} would keep. */
+    boolean merges(byte[] key) {
+        return hasRecords() && overwritten.apply(key) != null;
+    }
+
+    /** Returns whether the values are typed records, and their codecs can be used. */
+    public boolean hasRecords() {
+        try {
+            StoredCodecs known = codecs();
+            return known != null
+                    && List.of("record", "named", "sealed").contains(known.values().kind());
+        } catch (Unusable | LogKVException.Corruption e) {
+            return false; // raw bytes can still be written
+        }
+    }
+
+    private byte @Nullable [] stored(byte[] key) {
+        return db == null ? null : db.bucket(bucket).get(key);
     }
 
     /** Returns the range of the keys that match all bounds. */

@@ -131,15 +131,21 @@ public final class CsvRecords implements RecordReader {
             }
         } while (isNothing(row));
         quotes.check(row, rows.line(), header);
+        int width = row.size();
         checkWidth(row);
         try {
             if (keyColumns.length > 0) {
                 key = rule.convert(key(row), text);
-                value = text.value(new Field(Source.CELL, value(row)), true);
+                // The padding of a short row must not clear the components of a stored record.
+                byte[] object =
+                        width < columns.size() && text.merges(key)
+                                ? Columns.encode(columns.subList(0, width), fields(row))
+                                : value(row);
+                value = text.merged(key, new Field(Source.CELL, object));
             } else {
                 List<String> fields = fields(row);
                 key = text.key(field(fields, 0), true);
-                value = text.value(field(fields, 1), true);
+                value = text.merged(key, field(fields, 1));
             }
         } catch (IllegalArgumentException e) {
             throw BadRecordException.at(place(), String.valueOf(e.getMessage()));

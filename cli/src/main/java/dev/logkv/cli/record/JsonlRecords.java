@@ -22,13 +22,15 @@ import tools.jackson.core.JsonToken;
  * <p>With key members, the key is their joined values, and the value is the whole object. Without
  * them, each object is {@code {"key":"...","value":"..."}}, as text or, under the names of {@link
  * BytesName}, in hexadecimal. For a typed bucket, they are any JSON, and there may be an {@code
- * expiry}. Other members are dropped with a warning.
+ * expiry}, and {@code "merge":false} for a value that keeps no stored component. Other members are
+ * dropped with a warning.
  */
 public final class JsonlRecords implements RecordReader {
 
     static final String KEY = "key";
     static final String VALUE = "value";
     private static final String EXPIRY = "expiry";
+    private static final String MERGE = "merge";
 
     /** Bounds the memory for a file whose members are all named differently. */
     private static final int DROPPED_NAMES_MAX = 10;
@@ -83,7 +85,7 @@ public final class JsonlRecords implements RecordReader {
                 readPair(members);
             } else {
                 key = rule.convert(lines.bytes(joinedKey(members)), text);
-                value = text.value(new Field(strings, lines.line()), true);
+                value = text.merged(key, new Field(strings, lines.line()));
             }
         } catch (IllegalArgumentException e) {
             throw lines.bad(String.valueOf(e.getMessage()));
@@ -104,8 +106,14 @@ public final class JsonlRecords implements RecordReader {
         Source source =
                 hasJson || hasExpiry ? Source.TYPED : hasBytes ? Source.BESIDE_BYTES : strings;
         Field keyField = take(KEY_NAMES, members, source);
-        value = text.value(take(VALUE_NAMES, members, source), true);
+        Field valueField = take(VALUE_NAMES, members, source);
         key = text.key(keyField, true);
+        if ("false".equals(members.get(MERGE)) && text.hasRecords()) {
+            unused.remove(MERGE);
+            value = text.value(valueField, true);
+        } else {
+            value = text.merged(key, valueField);
+        }
         expiry = hasExpiry ? lines.expiry(EXPIRY, members.getOrDefault(EXPIRY, "")) : null;
         if (hasExpiry) {
             unused.remove(EXPIRY);

@@ -10,6 +10,7 @@ import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.cli.record.Expiries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,10 +82,11 @@ final class PlainCommands {
             ReservedBuckets.checkWritable(db, bucket.name());
         }
         if (arguments == 2 && name.equals("put")) {
-            bucket.put(
-                    text.key(field(words, 1), true),
-                    text.value(field(words, 2), true),
-                    Durability.BUFFERED);
+            byte[] key = text.key(field(words, 1), true);
+            if (Expiries.of(bucket, key) != null) {
+                return NOT_PLAIN; // the full command warns that it drops the expiry
+            }
+            bucket.put(key, text.merged(key, field(words, 2)), Durability.BUFFERED);
             return ExitCodes.OK;
         }
         if (arguments == 1 && name.equals("delete")) {

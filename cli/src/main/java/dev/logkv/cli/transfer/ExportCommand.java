@@ -279,7 +279,10 @@ public final class ExportCommand implements Callable<Integer> {
                                 valuesOnly
                                         ? records.value(cursor.key(), cursor.value())
                                         : records.entry(
-                                                cursor.key(), cursor.value(), cursor.expiry());
+                                                cursor.key(),
+                                                cursor.value(),
+                                                cursor.expiry(),
+                                                true);
                         out.write(line.getBytes(StandardCharsets.UTF_8));
                         out.write('\n');
                         return true;

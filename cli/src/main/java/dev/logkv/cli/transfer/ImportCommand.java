@@ -12,15 +12,16 @@ import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.option.CompressionArgument;
 import dev.logkv.cli.option.JsonArgument;
+import dev.logkv.cli.option.KeepTtlArgument;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.Overwrites;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -52,14 +53,15 @@ import picocli.CommandLine.ParentCommand;
             "Other stores (ldb, mdb): the output of RocksDB's 'ldb dump --hex' or 'ldb scan --hex',"
                     + " and of LMDB's mdb_dump. Without --bucket, a named LMDB database goes into the"
                     + " bucket of its name. ldb-scan is ldb without the check for a complete dump.",
-            "elixir-log: the log of the teaching engine that LogKV grew from. Its"
+            "elixir-log: a log whose"
                     + " entries are timestamp_ms u64 | key_size u16 | value_size u32 | key |"
                     + " value, big-endian. An incomplete last entry is skipped.",
             "",
             "Separator, encoding, gzip and format are detected, and the summary"
                     + " reports anything unusual. If a file is ambiguous, the import names the"
                     + " option that decides.",
-            "In a typed bucket, text and JSON are encoded by the recorded codecs.",
+            "In a typed bucket, text and JSON are encoded by the recorded codecs, and a record"
+                    + " keeps the components that the input omits.",
             "A file that 'logkv export' wrote needs --key only if export said so."
         },
         footer = {
@@ -128,6 +130,12 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--raw", description = "Store text as its bytes, even in a typed bucket.")
     private boolean raw;
 
+    @Option(
+            names = "--no-merge",
+            description = "Replace typed records entirely, without keeping omitted components.")
+    private boolean noMerge;
+
+    @Mixin private KeepTtlArgument keepTtl;
     @Mixin private JsonArgument json;
     @Mixin private BucketArguments bucket;
     @Mixin private CompressionArgument compression;
@@ -180,17 +188,27 @@ public final class ImportCommand implements Callable<Integer> {
         if (json.isSet()) {
             json.of(db, bucket);
         }
-        text =
-                raw
-                        ? BucketText.RAW
-                        : new BucketText(db, bucket.name(), "--raw, or key_hex and value_hex");
+        var overwrites = new Overwrites(db, keepTtl.isSet());
+        boolean merges = !noMerge && duplicateRule() == OnDuplicate.REPLACE;
+        if (!raw) {
+            text = new BucketText(db, bucket.name(), "--raw, or key_hex and value_hex");
+            text.mergingWith(merges ? overwrites.in(bucket.name())::value : _ -> null);
+        }
         checkNumbering();
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
-        var load = new BulkImport(buckets.current(), context.streams());
+        var load =
+                new BulkImport(
+                        buckets.current(),
+                        context.streams(),
+                        overwrites,
+                        merges && text.hasRecords());
         var importer =
                 new Importer(
                         buckets,
-                        bulk ? load : batches(db, buckets),
+                        bulk
+                                ? load
+                                : Importer.Target.batches(db, buckets::current, sync.durability()),
+                        overwrites,
                         bulk
                                 ? null
                                 : waiting ->
@@ -215,6 +233,10 @@ public final class ImportCommand implements Callable<Integer> {
                                         : "records stored: " + Humanize.count(importer.stored()))) {
             Runnable work = () -> storeAll(importer, first, others, total, report);
             exitCode = end.run(bulk ? () -> load.run(work) : work);
+        } finally {
+            if (!bulk) { // a load reports only once it is committed
+                overwrites.report(context.streams());
+            }
         }
         if (exitCode == ExitCodes.OK) {
             report.end(quiet.isSet());
@@ -231,23 +253,6 @@ public final class ImportCommand implements Callable<Integer> {
                     "--on-duplicate cannot append a number to keys of the type %s; for raw bytes, use --raw"
                             .formatted(codecs.keys()));
         }
-    }
-
-    private Importer.Target batches(LogKV db, ImportBuckets buckets) {
-        return (keys, values, expiries) ->
-                db.write(
-                        batch -> {
-                            for (int i = 0; i < keys.size(); i++) {
-                                Instant expiry = expiries.get(i);
-                                if (expiry == null) {
-                                    batch.put(buckets.current(), keys.get(i), values.get(i));
-                                } else {
-                                    batch.put(
-                                            buckets.current(), keys.get(i), values.get(i), expiry);
-                                }
-                            }
-                        },
-                        sync.durability());
     }
 
     private void storeAll(

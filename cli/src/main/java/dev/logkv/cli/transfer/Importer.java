@@ -1,7 +1,10 @@
 package dev.logkv.cli.transfer;
 
+import dev.logkv.Bucket;
+import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.Overwrites;
 import dev.logkv.cli.record.RecordReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +31,28 @@ final class Importer {
     @FunctionalInterface
     interface Target {
         void store(List<byte[]> keys, List<byte[]> values, List<@Nullable Instant> expiries);
+
+        /** Returns a target that writes each group of records as one batch. */
+        static Target batches(LogKV db, Supplier<Bucket> bucket, Durability durability) {
+            return (keys, values, expiries) ->
+                    db.write(
+                            batch -> {
+                                for (int i = 0; i < keys.size(); i++) {
+                                    Instant expiry = expiries.get(i);
+                                    if (expiry == null) {
+                                        batch.put(bucket.get(), keys.get(i), values.get(i));
+                                    } else {
+                                        batch.put(bucket.get(), keys.get(i), values.get(i), expiry);
+                                    }
+                                }
+                            },
+                            durability);
+        }
     }
 
     private final ImportBuckets buckets;
     private final Target target;
+    private final Overwrites overwrites;
     private final boolean skipsBad;
     private final LongConsumer onStored;
 
@@ -53,6 +75,7 @@ final class Importer {
      *
      * @param buckets chooses the bucket of each record
      * @param target stores the records in the current bucket
+     * @param overwrites receives each record and each commit
      * @param guards creates the duplicate check, given the keys of the pending batch; null to
      *     overwrite without checking
      * @param skipsBad whether malformed records are skipped and counted
@@ -61,11 +84,13 @@ final class Importer {
     Importer(
             ImportBuckets buckets,
             Target target,
+            Overwrites overwrites,
             @Nullable Function<List<byte[]>, KeyGuard> guards,
             boolean skipsBad,
             LongConsumer onStored) {
         this.buckets = buckets;
         this.target = target;
+        this.overwrites = overwrites;
         this.skipsBad = skipsBad;
         this.guard = guards == null ? null : guards.apply(keys);
         this.onStored = onStored;
@@ -139,7 +164,7 @@ final class Importer {
         checked(records, key);
         keys.add(key);
         values.add(value);
-        expiries.add(records.expiry());
+        expiries.add(overwrites.in(buckets.current().name()).put(key, value, records.expiry()));
         waitingBytes += key.length + value.length;
         return keys.size() == BATCH_RECORDS_MAX || waitingBytes >= BATCH_BYTES;
     }
@@ -156,6 +181,7 @@ final class Importer {
             return;
         }
         target.store(keys, values, expiries);
+        overwrites.committed();
         stored += keys.size();
         storedBytes += waitingBytes;
         keys.clear();

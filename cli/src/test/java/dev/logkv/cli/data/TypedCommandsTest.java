@@ -160,13 +160,13 @@ class TypedCommandsTest {
     }
 
     @Test
-    void put_omittedComponents_areNotStored() {
-        ok("orders", "put", 1, "{\"count\":2}");
+    void put_omittedComponentsOfANewRecord_areNotStored() {
+        ok("orders", "put", 200, "{\"count\":2}");
         ok("positional", "put", 1, "{\"count\":2,\"item\":null}");
 
-        assertThat(ok("orders", "get", 1, "--json")).isEqualTo("{\"count\":2}\n");
+        assertThat(ok("orders", "get", 200, "--json")).isEqualTo("{\"count\":2}\n");
         assertThat(ok("positional", "get", 1, "--json")).isEqualTo("{\"item\":null,\"count\":2}\n");
-        assertThat(refused("positional", "put", 1, "{\"count\":2}")).contains("item is missing");
+        assertThat(refused("positional", "put", 2, "{\"count\":2}")).contains("item is missing");
     }
 
     @Test
@@ -262,7 +262,7 @@ class TypedCommandsTest {
         assertThat(result.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
         assertThat(result.err()).contains("line 5", "valueHex");
         assertThat(ok("orders", "scan", "--json"))
-                .isEqualTo("{\"key\":1,\"value\":{\"item\":\"é\"}}\n");
+                .isEqualTo("{\"key\":1,\"value\":" + TEA.replace("tea", "é") + "}\n");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaCodec;
 import dev.logkv.engine.typed.SchemaEncoder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,11 @@ public final class StoredCodecs {
             return SchemaCodec.decode(schema, bytes);
         }
 
+        /** Decodes a value, and calls a listener for each record in it that lacks a component. */
+        public Object decode(byte[] bytes, Runnable onPartial) {
+            return SchemaCodec.decode(schema, bytes, onPartial);
+        }
+
         /** Returns whether {@link #decode} accepts these bytes. */
         public boolean reads(byte[] bytes) {
             try {
@@ -87,7 +93,29 @@ public final class StoredCodecs {
          * @throws IllegalStateException if too little was recorded to encode it
          */
         public byte[] encode(Object tree, boolean checksConstants) {
-            return new SchemaEncoder(checksConstants, checksQuotes).encode(schema, tree);
+            return new SchemaEncoder(checksConstants, checksQuotes)
+                    .encode(schema, tree, () -> null);
+        }
+
+        /**
+         * Encodes a new value, whose records keep the stored components that the tree omits.
+         *
+         * @param stored supplies the overwritten value or null; called only if a component is
+         *     omitted
+         */
+        public byte[] merge(Object tree, Supplier<byte @Nullable []> stored) {
+            return new SchemaEncoder(true, checksQuotes)
+                    .encode(schema, tree, () -> decodeStored(stored.get()));
+        }
+
+        private @Nullable Object decodeStored(byte @Nullable [] stored) {
+            try {
+                return stored == null ? null : decode(stored);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "the stored record cannot be decoded, so give all components, or first delete it",
+                        e);
+            }
         }
 
         /** Encodes a bound: a key, or the leading components of a composite one. */

@@ -180,8 +180,17 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
 
     /** Returns whether a {@link #union} has components that only an earlier schema has. */
     public boolean hasEarlierPart() {
-        return (notes.containsKey(EARLIER) && !kind.equals(NOW) && !kind.equals(REMOVED))
+        return (notes.containsKey(EARLIER) && isComponent())
                 || parts.stream().anyMatch(Schema::hasEarlierPart);
+    }
+
+    /** Returns whether this part of a record has a value, unlike a former or a removed name. */
+    boolean isComponent() {
+        return !kind.equals(NOW) && !kind.equals(REMOVED);
+    }
+
+    long componentCount() {
+        return parts.stream().filter(Schema::isComponent).count();
     }
 
     /** Returns whether parts are matched by their labels instead of their positions. */

@@ -20,11 +20,20 @@ public final class SchemaCodec {
     /** The schemas that enclose the one being decoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
 
-    private SchemaCodec() {}
+    private final Runnable onPartial;
+
+    private SchemaCodec(Runnable onPartial) {
+        this.onPartial = onPartial;
+    }
 
     /** Decodes a key or a value. */
     public static Object decode(Schema schema, byte[] bytes) {
-        return new SchemaCodec().read(schema, bytes);
+        return decode(schema, bytes, () -> {});
+    }
+
+    /** Decodes a value, and calls a listener for each record in it that lacks a component. */
+    public static Object decode(Schema schema, byte[] bytes, Runnable onPartial) {
+        return new SchemaCodec(onPartial).read(schema, bytes);
     }
 
     /** Returns the codec of keys with a schema. A composite key is a list. */
@@ -103,7 +112,7 @@ public final class SchemaCodec {
     private Object read(Schema schema, byte[] bytes) {
         if (schema.kind().startsWith(Schema.UP)) {
             int levels = Integer.parseInt(schema.kind().substring(Schema.UP.length()));
-            var outer = new SchemaCodec();
+            var outer = new SchemaCodec(onPartial);
             outer.enclosing.addAll(enclosing.subList(levels, enclosing.size()));
             return outer.read(enclosing.get(levels - 1), bytes);
         }
@@ -144,7 +153,7 @@ public final class SchemaCodec {
         for (Schema part : schema.parts().subList(0, count)) {
             record.put(part.label(), frame(part).read(source));
         }
-        return complete(record, source);
+        return complete(schema, record, source);
     }
 
     private Object readNamed(Schema schema, ByteBuffer source) {
@@ -171,12 +180,16 @@ public final class SchemaCodec {
                 .map(Schema::label)
                 .filter(stored::containsKey)
                 .forEach(name -> declared.put(name, stored.get(name)));
-        return complete(declared, source);
+        return complete(schema, declared, source);
     }
 
-    private static Object complete(Object record, ByteBuffer source) {
+    private Object complete(
+            Schema schema, Map<String, @Nullable Object> record, ByteBuffer source) {
         if (source.hasRemaining()) {
             throw Malformed.bytes("nothing after the last component", source);
+        }
+        if (record.size() < schema.componentCount()) {
+            onPartial.run();
         }
         return record;
     }

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ public final class SchemaEncoder {
 
     /** The name that precedes a component of a key, if the input has names. */
     private record Label(Object name) {}
+
+    private static final Supplier<@Nullable Object> NOTHING = () -> null;
 
     /** The schemas that enclose the one being encoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
@@ -43,12 +46,15 @@ public final class SchemaEncoder {
     }
 
     /**
-     * Encodes a key or a value.
+     * Encodes a key or a value. A record takes its omitted components from the stored value, and so
+     * do its nested records. A collection, or another record of a sealed interface, takes nothing.
      *
+     * @param stored supplies the decoded value that this one overwrites, or null. It is called only
+     *     if a component is omitted
      * @throws IllegalStateException if it has a named record whose tags were not recorded
      */
-    public byte[] encode(Schema schema, Object tree) {
-        return write(schema, tree, false);
+    public byte[] encode(Schema schema, Object tree, Supplier<@Nullable Object> stored) {
+        return write(schema, tree, false, stored);
     }
 
     /** Encodes a bound: a key, or the leading components of a composite one. */
@@ -73,12 +79,13 @@ public final class SchemaEncoder {
         return bound.bytes();
     }
 
-    private byte[] write(Schema schema, Object tree, boolean isQuoteChecked) {
+    private byte[] write(
+            Schema schema, Object tree, boolean isQuoteChecked, Supplier<@Nullable Object> stored) {
         if (schema.kind().startsWith(Schema.UP)) {
             int levels = Integer.parseInt(schema.kind().substring(Schema.UP.length()));
             var outer = new SchemaEncoder(checksConstants, checksQuotes);
             outer.enclosing.addAll(enclosing.subList(levels, enclosing.size()));
-            return outer.encode(enclosing.get(levels - 1), tree);
+            return outer.encode(enclosing.get(levels - 1), tree, stored);
         }
         Schemas.Scalar scalar = Schemas.scalar(schema.kind());
         if (scalar != null) {
@@ -88,17 +95,14 @@ public final class SchemaEncoder {
         var target = new ByteArrayOutputStream();
         enclosing.addFirst(schema);
         switch (schema.kind()) {
-            case Schema.LIST ->
-                    elements(tree)
-                            .forEach(
-                                    each ->
-                                            target.writeBytes(
-                                                    frame(
-                                                            schema.parts().getFirst(),
-                                                            each,
-                                                            checksQuotes)));
+            case Schema.LIST -> {
+                for (Object each : elements(tree)) {
+                    target.writeBytes(
+                            frame(schema.parts().getFirst(), each, checksQuotes, NOTHING));
+                }
+            }
             case Schema.SET, Schema.MAP -> writeSorted(schema, tree, target);
-            case Schema.RECORD, Schema.NAMED -> writeRecord(schema, tree, target);
+            case Schema.RECORD, Schema.NAMED -> writeRecord(schema, tree, stored, target);
             case Schema.SEALED -> {
                 check(
                         members(tree).size() == 1,
@@ -106,7 +110,7 @@ public final class SchemaEncoder {
                 Map.Entry<?, ?> only = members(tree).entrySet().iterator().next();
                 Schema part = part(schema, only.getKey());
                 NamedRecordCodec.TEXT.write(part.label(), target);
-                target.writeBytes(encode(part, present(only.getValue())));
+                target.writeBytes(encode(part, present(only.getValue()), component(stored, part)));
             }
             default -> {
                 List<@Nullable Object> rest = flatten(tree, new ArrayList<>());
@@ -136,10 +140,18 @@ public final class SchemaEncoder {
             List<?> parts = isMap ? elements(entry) : Collections.singletonList(entry);
             check(parts.size() == schema.parts().size(), "expected pairs of a key and a value");
             byte[] key =
-                    frame(schema.parts().getFirst(), parts.getFirst(), checksQuotes && !isObject);
+                    frame(
+                            schema.parts().getFirst(),
+                            parts.getFirst(),
+                            checksQuotes && !isObject,
+                            NOTHING);
             byte[] value =
                     isMap
-                            ? frame(schema.parts().getLast(), parts.getLast(), checksQuotes)
+                            ? frame(
+                                    schema.parts().getLast(),
+                                    parts.getLast(),
+                                    checksQuotes,
+                                    NOTHING)
                             : new byte[0];
             check(
                     sorted.put(key, value) == null,
@@ -152,17 +164,22 @@ public final class SchemaEncoder {
                 });
     }
 
-    private void writeRecord(Schema schema, Object tree, ByteArrayOutputStream target) {
+    private void writeRecord(
+            Schema schema,
+            Object tree,
+            Supplier<@Nullable Object> stored,
+            ByteArrayOutputStream target) {
         var frames = new TreeMap<String, byte[]>();
-        members(tree)
-                .forEach(
-                        (name, value) -> {
-                            Schema part = part(schema, name);
-                            check(
-                                    frames.put(part.label(), frame(part, value, checksQuotes))
-                                            == null,
-                                    part.label() + " is repeated under a former name");
-                        });
+        for (Map.Entry<?, ?> member : members(tree).entrySet()) {
+            Schema part = part(schema, member.getKey());
+            byte[] frame = frame(part, member.getValue(), checksQuotes, component(stored, part));
+            check(
+                    frames.put(part.label(), frame) == null,
+                    part.label() + " is repeated under a former name");
+        }
+        if (frames.size() < schema.componentCount()) {
+            keepOmitted(schema, stored.get(), frames);
+        }
         if (schema.kind().equals(Schema.RECORD)) {
             target.write(frames.size());
             for (Schema part : schema.parts().subList(0, frames.size())) {
@@ -193,14 +210,51 @@ public final class SchemaEncoder {
                 });
     }
 
-    private byte[] frame(Schema schema, @Nullable Object given, boolean isQuoteChecked) {
+    /** Adds the frames of the stored components that the input omits. */
+    private void keepOmitted(Schema schema, @Nullable Object stored, Map<String, byte[]> frames) {
+        // A stored component may have another release's enum constant, and is never an empty cell.
+        var exact = new SchemaEncoder(false, true);
+        exact.enclosing.addAll(enclosing);
+        String missing = null;
+        boolean hasUndeclared = false;
+        for (Schema part : schema.parts()) {
+            String name = part.label();
+            if (stored instanceof Map<?, ?> old
+                    && old.containsKey(name)
+                    && !frames.containsKey(name)) {
+                frames.put(name, exact.frame(part, old.get(name), false, NOTHING));
+            }
+            if (part.notes().containsKey(Schema.EARLIER)) {
+                hasUndeclared |= frames.containsKey(name);
+            } else if (part.isComponent() && !frames.containsKey(name)) {
+                missing = name;
+            }
+        }
+        // The program would reject such a record as possibly renamed; see Resolution.
+        check(
+                missing == null || !hasUndeclared,
+                missing
+                        + " is missing; a record with a component of another release needs all those of the current one");
+    }
+
+    private static Supplier<@Nullable Object> component(
+            Supplier<@Nullable Object> stored, Schema part) {
+        return () -> stored.get() instanceof Map<?, ?> record ? record.get(part.label()) : null;
+    }
+
+    private byte[] frame(
+            Schema schema,
+            @Nullable Object given,
+            boolean isQuoteChecked,
+            Supplier<@Nullable Object> stored) {
         boolean isText =
                 schema.constants().isEmpty() && List.of("string", "bytes").contains(schema.kind());
         Object tree = !checksQuotes && !isText && "".equals(given) ? null : given; // an empty cell
         var target = new ByteArrayOutputStream();
         try {
             check(tree != null || !schema.isRequired(), "must not be null");
-            Frame.RAW.write(tree == null ? null : write(schema, tree, isQuoteChecked), target);
+            Frame.RAW.write(
+                    tree == null ? null : write(schema, tree, isQuoteChecked, stored), target);
         } catch (IllegalArgumentException e) {
             throw schema.label().isEmpty() ? e : Malformed.at(schema.label(), e);
         }

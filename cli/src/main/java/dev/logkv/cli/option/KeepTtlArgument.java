@@ -1,0 +1,16 @@
+package dev.logkv.cli.option;
+
+import picocli.CommandLine.Option;
+
+/** The option {@code --keep-ttl} of the commands that store a file. */
+public final class KeepTtlArgument {
+
+    @Option(
+            names = "--keep-ttl",
+            description = "Keep the expiry of an overwritten entry, unless the input gives one.")
+    private boolean keeps;
+
+    public boolean isSet() {
+        return keeps;
+    }
+}

@@ -1,0 +1,178 @@
+package dev.logkv.cli.record;
+
+import dev.logkv.Bucket;
+import dev.logkv.Change;
+import dev.logkv.Entry;
+import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
+import dev.logkv.Range;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Streams;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the entries that the puts of an input file overwrite, and keeps or counts their expiries.
+ * The overwritten entry may come from an earlier line that is not in the store yet, so the caller
+ * reports each operation and each commit. Not thread-safe.
+ */
+public final class Overwrites {
+
+    private final LogKV db;
+    private final boolean keepsExpiry;
+    private final Map<String, Target> targets = new HashMap<>();
+
+    /** The earlier batches of a bulk load, which the store shows only at its end; or null. */
+    private @Nullable Bucket loaded;
+
+    private long dropped;
+    private long droppedInBatch;
+
+    /**
+     * Starts with an empty batch.
+     *
+     * @param keepsExpiry whether a put without an expiry takes that of the overwritten entry
+     */
+    public Overwrites(LogKV db, boolean keepsExpiry) {
+        this.db = db;
+        this.keepsExpiry = keepsExpiry;
+    }
+
+    /** Returns the state of a bucket, which need not exist. */
+    public Target in(String bucket) {
+        return targets.computeIfAbsent(bucket, Target::new);
+    }
+
+    /** Makes lookups prefer a copy of the entries that a bulk load has received. */
+    public void readFirst(Bucket copy) {
+        loaded = copy;
+    }
+
+    /** Ends the batch, after the caller has written it. */
+    public void committed() {
+        for (Target target : targets.values()) {
+            target.pending.clear();
+            target.deletedRanges.clear();
+        }
+        dropped += droppedInBatch;
+        droppedInBatch = 0;
+    }
+
+    /** Warns if the committed batches have dropped expiries. */
+    public void report(Streams streams) {
+        if (dropped > 0) {
+            streams.say(
+                    "expiry times were dropped (overwritten entries that had one: %s); --keep-ttl keeps them"
+                            .formatted(Humanize.count(dropped)));
+        }
+    }
+
+    /** A bucket as it will be after the operations reported so far. */
+    public final class Target {
+
+        private final String name;
+        private final boolean hasRecords;
+
+        /** The entries of the batch that a later put can depend on. Null marks an absent key. */
+        private final TreeMap<byte[], @Nullable Entry> pending =
+                new TreeMap<>(Arrays::compareUnsigned);
+
+        /**
+         * The bounds of the batch's range deletions: whether the keys from each one on are deleted.
+         */
+        private final TreeMap<byte[], Boolean> deletedRanges =
+                new TreeMap<>(Arrays::compareUnsigned);
+
+        /** False while no entry can have an expiry, which saves a first import its lookups. */
+        private boolean mayExpire;
+
+        private Target(String name) {
+            this.name = name;
+            hasRecords = new BucketText(db, name, "").hasRecords();
+            Bucket bucket = db.findBucket(name);
+            try (var cursor = bucket == null ? null : bucket.scan(Range.all())) {
+                mayExpire = cursor != null && cursor.next();
+            } catch (LogKVException.Corruption e) {
+                mayExpire = true;
+            }
+        }
+
+        /** Returns the value that a put of a key would overwrite, or null. */
+        public byte @Nullable [] value(byte[] key) {
+            Bucket bucket = bucketUnlessChanged(key);
+            if (bucket != null) {
+                // Remember the entry, so that the put finds its expiry even if that has passed.
+                pending.put(key, bucket.entry(key));
+            }
+            Entry entry = pending.get(key);
+            return entry == null ? null : entry.value();
+        }
+
+        /** Records a put, and returns the expiry to store it with. */
+        public @Nullable Instant put(byte[] key, byte[] value, @Nullable Instant given) {
+            Instant old = given == null && mayExpire ? expiry(key) : null;
+            Instant next = given == null && keepsExpiry ? old : given;
+            droppedInBatch += old != null && next == null ? 1 : 0;
+            mayExpire |= next != null;
+            if (hasRecords || old != null || next != null) {
+                pending.put(key, new Entry(key, value, next));
+            }
+            return next;
+        }
+
+        /** Records an operation of the batch, and returns the operation to store. */
+        public Change add(Change change) {
+            switch (change) {
+                case Change.Put put -> {
+                    Instant expiry = put(put.key(), put.value(), put.expiry());
+                    return new Change.Put(name, put.key(), put.value(), expiry);
+                }
+                case Change.Delete delete -> pending.put(delete.key(), null);
+                case Change.DeleteRange delete -> deleteRange(delete.range());
+                case Change.DropBucket _ -> {} // alone in its batch
+            }
+            return change;
+        }
+
+        private void deleteRange(Range range) {
+            byte[] from = Objects.requireNonNullElse(range.from(), new byte[0]);
+            byte[] to = range.to();
+            if (!range.contains(from)) {
+                return;
+            }
+            if (to != null) {
+                deletedRanges.put(to, isInDeletedRange(to));
+            }
+            (to == null ? pending.tailMap(from) : pending.subMap(from, to)).clear();
+            (to == null ? deletedRanges.tailMap(from) : deletedRanges.subMap(from, to)).clear();
+            deletedRanges.put(from, true);
+        }
+
+        private boolean isInDeletedRange(byte[] key) {
+            Map.Entry<byte[], Boolean> bound = deletedRanges.floorEntry(key);
+            return bound != null && bound.getValue();
+        }
+
+        private @Nullable Instant expiry(byte[] key) {
+            Bucket bucket = bucketUnlessChanged(key);
+            if (bucket != null) {
+                return Expiries.of(bucket, key);
+            }
+            Entry entry = pending.get(key);
+            return entry == null ? null : entry.expiry();
+        }
+
+        /** Returns the bucket to read a key from, or null if there is none or the batch decides. */
+        private @Nullable Bucket bucketUnlessChanged(byte[] key) {
+            if (pending.containsKey(key) || isInDeletedRange(key)) {
+                return null;
+            }
+            return loaded != null && loaded.get(key) != null ? loaded : db.findBucket(name);
+        }
+    }
+}
