@@ -25,12 +25,6 @@
     </properties>
 
     <dependencies>
-        <!-- The command ships without the annotations, which only compilers need. -->
-        <dependency>
-            <groupId>org.jspecify</groupId>
-            <artifactId>jspecify</artifactId>
-            <scope>provided</scope>
-        </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-cli</artifactId>

@@ -90,6 +90,10 @@
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
             <useProjectArtifact>false</useProjectArtifact>
+            <!-- Only compilers need these annotations. -->
+            <excludes>
+                <exclude>org.jspecify:jspecify</exclude>
+            </excludes>
             <fileMode>0644</fileMode>
         </dependencySet>
     </dependencySets>
