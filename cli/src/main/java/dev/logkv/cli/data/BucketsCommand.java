@@ -2,6 +2,7 @@ package dev.logkv.cli.data;
 
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
@@ -22,12 +23,12 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "buckets",
         header = "List the buckets and their entry counts.",
-        description = "Large counts are estimates, shown as 'about 1,200,000'.",
+        description = "Counts by scanning every bucket. A bucket with corruption gets an estimate.",
         footer = {
             "",
             "Examples:",
             "  logkv buckets data",
-            "  logkv buckets data --exact",
+            "  logkv buckets data --estimate",
             "  logkv buckets data --names | xargs -n 1 logkv export data -b"
         })
 public final class BucketsCommand implements Callable<Integer> {
@@ -38,8 +39,14 @@ public final class BucketsCommand implements Callable<Integer> {
     @ParentCommand private CommandContext context;
     @Mixin private StoreDirectory store;
 
-    @Option(names = "--exact", description = "Count exactly, by scanning every bucket.")
+    @Option(names = "--exact", description = "Never estimate: fail on corruption.")
     private boolean exact;
+
+    @Option(
+            names = "--estimate",
+            description =
+                    "Do not scan. An estimate, shown as 'about 1,200,000', can be several times too high or too low.")
+    private boolean estimate;
 
     @Option(
             names = NAMES,
@@ -51,7 +58,7 @@ public final class BucketsCommand implements Callable<Integer> {
         Output out = context.streams().out();
         try (Stores.Session session = store.openToRead()) {
             LogKV db = session.db();
-            if (namesOnly && !exact) {
+            if (namesOnly && !exact && !estimate) {
                 db.bucketNames().forEach(out::line);
             } else {
                 table(db).render(Style.of(context.streams())).forEach(out::line);
@@ -74,10 +81,16 @@ public final class BucketsCommand implements Callable<Integer> {
     }
 
     private String count(Bucket bucket) {
-        EntryCount count =
-                exact
-                        ? EntryCount.exactlyOf(bucket, Range.all(), context.streams())
-                        : EntryCount.of(bucket, Range.all());
-        return count.toString();
+        try {
+            if (exact || !estimate) {
+                return EntryCount.exactlyOf(bucket, Range.all(), context.streams()).toString();
+            }
+        } catch (LogKVException.Corruption e) {
+            if (exact) {
+                throw e;
+            }
+            context.streams().say("a bucket could not be counted: " + e.getMessage());
+        }
+        return new EntryCount(bucket.estimateCount(Range.all()), false).toString();
     }
 }

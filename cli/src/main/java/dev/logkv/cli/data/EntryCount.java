@@ -7,23 +7,20 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.Streams;
 
 /**
- * The number of entries in a range: exact for small ranges or on request, otherwise a cheap
- * estimate.
+ * The number of entries in a range, counted or estimated. An estimate can be off by a large factor:
+ * it includes every uncompacted version of a key, and assumes that all blocks of a table have
+ * equally many entries, whatever their bucket.
  */
 record EntryCount(long number, boolean isExact) {
 
     /** Ranges of up to this many entries are counted exactly. */
-    private static final long COUNTED_MAX = 1_000;
+    private static final long COUNTED_MAX = 1_000_000;
 
     static EntryCount of(Bucket bucket, Range range) {
-        long estimate = bucket.estimateCount(range);
-        if (estimate <= COUNTED_MAX) {
-            long counted = count(bucket, range.limit(COUNTED_MAX + 1), () -> {});
-            if (counted <= COUNTED_MAX) {
-                return new EntryCount(counted, true);
-            }
-        }
-        return new EntryCount(estimate, false);
+        long counted = count(bucket, range.limit(COUNTED_MAX + 1), () -> {});
+        return counted <= COUNTED_MAX
+                ? new EntryCount(counted, true)
+                : new EntryCount(Math.max(counted, bucket.estimateCount(range)), false);
     }
 
     static EntryCount exactlyOf(Bucket bucket, Range range, Streams streams) {

@@ -56,6 +56,22 @@ class CorruptTableTest {
         assertThat(Cli.run("get", store, "k1999", "--bucket", "cache").exitCode()).isZero();
     }
 
+    @Test
+    void corruptBlock_stopsNeitherBucketsNorAnOverwrite() throws IOException {
+        try (LogKV db = LogKV.open(store)) {
+            for (int i = 1_000; i < 2_000; i++) {
+                db.put(("k" + i).getBytes(UTF_8), new byte[100]);
+            }
+            db.compact();
+        }
+        corruptTable();
+
+        assertThat(Cli.run("buckets", store).out()).contains("about");
+        assertThat(Cli.run("buckets", store, "--exact").exitCode()).isEqualTo(ExitCodes.DAMAGE);
+        assertThat(Cli.run("get", store, "k1520").exitCode()).isEqualTo(ExitCodes.DAMAGE);
+        assertThat(Cli.run("put", store, "k1520", "new").exitCode()).isZero();
+    }
+
     private String corruptTable() throws IOException {
         try (var tables = Files.newDirectoryStream(store, "*.table")) {
             Path table = tables.iterator().next();

@@ -46,17 +46,20 @@ class BucketsTest {
     }
 
     @Test
-    void manyEntries_areEstimated_orCountedOnRequest() throws IOException {
+    void overwrittenEntries_areCountedOnce_orEstimatedOnRequest() throws IOException {
         String lines =
                 IntStream.range(10_000, 20_000)
                         .mapToObj(Integer::toString)
                         .collect(Collectors.joining("\n", "id\n", "\n"));
         Cli.run("import", store, Files.writeString(temp.resolve("f"), lines), "--key", "id");
+        Cli.run("flush", store);
+        Cli.run("import", store, temp.resolve("f"), "--key", "id");
 
-        assertThat(Cli.run("buckets", store).out()).containsPattern("\\(default\\) +about 1\\d,");
-        assertThat(Cli.run("buckets", store, "--exact").out()).containsPattern("lt\\) +10,001\n");
+        assertThat(Cli.run("buckets", store, "--estimate").out())
+                .containsPattern("lt\\) +about \\d\\d,");
+        assertThat(Cli.run("buckets", store).out()).containsPattern("lt\\) +10,001\n");
         assertThat(Cli.run("delete", store, "--prefix", "1").err())
-                .matches("logkv: removed about 1?\\d,\\d{3} keys\n");
+                .isEqualTo("logkv: removed 10,000 keys\n");
     }
 
     @Test
