@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a write keeps of the entry that it overwrites. In JSON, ' stands for a double quote. */
+@Tag("slow")
 class CorrectionTest {
 
     private record User(String id, String name, Long cents) {}
@@ -190,12 +192,12 @@ class CorrectionTest {
         store(named(User.class), ADDA);
         String put = "{'op':'put','bucket':'b','key':'k','value':{%s}}\n";
         String input =
-                put.formatted("'id':'x'")
+                put.replace("%s", "'id':'x'")
                         + "{'bucket':'b',"
                         + deletion
                         + "}\n"
-                        + put.formatted("'name':'Ada'")
-                        + put.formatted("'cents':6");
+                        + put.replace("%s", "'name':'Ada'")
+                        + put.replace("%s", "'cents':6");
 
         ok("write - --keep-ttl", input);
 

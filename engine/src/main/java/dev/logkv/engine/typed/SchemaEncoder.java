@@ -25,6 +25,8 @@ public final class SchemaEncoder {
     /** The name that precedes a component of a key, if the input has names. */
     private record Label(Object name) {}
 
+    /** Stands for the stored value where nothing of it is kept. */
+    @SuppressWarnings("UnnecessaryLambda") // the name explains the argument
     private static final Supplier<@Nullable Object> NOTHING = () -> null;
 
     /** The schemas that enclose the one being encoded, innermost first. */
