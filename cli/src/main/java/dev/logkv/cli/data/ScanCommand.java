@@ -2,7 +2,7 @@ package dev.logkv.cli.data;
 
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
-import dev.logkv.Range;
+import dev.logkv.Snapshot;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.ReservedBuckets;
@@ -15,8 +15,8 @@ import dev.logkv.cli.option.RangeArguments;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.cli.option.TypedJson;
 import dev.logkv.cli.record.BucketText;
+import java.io.IOException;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +40,8 @@ import picocli.CommandLine.ParentCommand;
             "  logkv scan data",
             "  logkv scan data --bucket trades --prefix xrp-eth/ --reverse --limit 10",
             "  logkv scan data --from 61 --to 6e --hex",
-            "  logkv scan data --bucket orders --json --prefix ada"
+            "  logkv scan data --bucket orders --json --prefix ada",
+            "  logkv scan data --bucket users --json --index city --equal London"
         })
 public final class ScanCommand implements Callable<Integer> {
 
@@ -55,16 +56,17 @@ public final class ScanCommand implements Callable<Integer> {
     private boolean keysOnly;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Output out = context.streams().out();
         boolean isJson = json.isSet(hex);
-        Function<BucketText, Range> range = keys.range(hex, json);
-        try (Stores.Session session = store.openToRead()) {
+        RangeArguments.Selection selected = keys.select(bucket, hex, json, context.streams());
+        try (Stores.Session session = store.openToRead();
+                Snapshot snapshot = session.db().snapshot()) {
             LogKV db = session.db();
             TypedJson records = isJson ? json.of(db, bucket) : null;
             BucketText text = bucket.text(db);
             boolean isEmpty = true;
-            try (Cursor cursor = bucket.existing(db).scan(range.apply(text))) {
+            try (Cursor cursor = selected.in(db, snapshot).get()) {
                 while (cursor.next()) {
                     isEmpty = false;
                     context.streams().checkInterrupted();

@@ -3,6 +3,8 @@ package dev.logkv.cli.option;
 import dev.logkv.Range;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
+import dev.logkv.cli.record.KeyBounds;
+import dev.logkv.engine.tool.IndexReader;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,5 +35,16 @@ public final class BoundArguments {
         Field lower = from == null ? null : parser.apply(from);
         Field upper = to == null ? null : parser.apply(to);
         return text -> text.range(start, lower, upper);
+    }
+
+    /** Returns the range of an index that the bounds select, or else that of one index key. */
+    Range range(IndexReader index, @Nullable String equal) {
+        byte[] start = BucketText.indexBound(index, equal == null ? prefix : equal, equal == null);
+        byte[] lower = BucketText.indexBound(index, from, false);
+        byte[] upper = BucketText.indexBound(index, to, false);
+        if (lower != null && upper != null) {
+            index.checkRange(lower, upper);
+        }
+        return KeyBounds.range(start, lower, upper);
     }
 }

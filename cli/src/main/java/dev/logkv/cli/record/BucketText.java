@@ -7,6 +7,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
+import dev.logkv.engine.tool.IndexReader;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -177,6 +178,24 @@ public final class BucketText {
             codecs.keys().checkRange(lower, upper);
         }
         return KeyBounds.range(bound(prefix), lower, upper);
+    }
+
+    /** Returns a bound of an index, or null for no text. */
+    public static byte @Nullable [] indexBound(
+            IndexReader index, @Nullable String text, boolean isPrefix) {
+        try {
+            return text == null
+                    ? null
+                    : parse(
+                            Field.of(Source.TYPED, text),
+                            index.keys(),
+                            (_, tree) -> isPrefix ? index.prefix(tree) : index.bound(tree));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'%s' does not fit the keys of the index: %s. Their type is %s"
+                            .formatted(Excerpt.of(text), e.getMessage(), index.keys()),
+                    e);
+        }
     }
 
     private byte @Nullable [] bound(@Nullable Field field) {

@@ -1,10 +1,8 @@
 package dev.logkv.cli.transfer;
 
-import dev.logkv.Bucket;
 import dev.logkv.Change;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
-import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
@@ -39,7 +37,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -164,7 +162,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (output != null && format == null) {
             notices().misleadingName(output, fileFormat());
         }
-        Function<BucketText, Range> selected = keys.range(hex, json);
+        RangeArguments.Selection selected = keys.select(bucket, hex, json, context.streams());
         try (Stores.Session session = store.openToRead();
                 Snapshot snapshot = session.db().snapshot()) {
             text = bucket.text(session.db());
@@ -174,20 +172,12 @@ public final class ExportCommand implements Callable<Integer> {
             } else if (json.isSet(hex)) {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 TypedJson records = json.of(session.db(), bucket);
-                Range typed = selected.apply(text);
-                write(
-                        out ->
-                                writeRecords(
-                                        snapshot,
-                                        bucket.existing(session.db()),
-                                        typed,
-                                        records,
-                                        out));
+                Supplier<Cursor> source = selected.in(session.db(), snapshot);
+                write(out -> writeRecords(source, records, out));
             } else {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
-                Bucket source = bucket.existing(session.db());
-                Range range = selected.apply(text);
-                write(out -> writeBucket(snapshot, source, range, out));
+                Supplier<Cursor> source = selected.in(session.db(), snapshot);
+                write(out -> writeBucket(source, out));
                 if (!spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
                     notices().otherBuckets(session.db());
                 }
@@ -243,16 +233,13 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void writeBucket(Snapshot snapshot, Bucket source, Range range, OutputStream out)
-            throws IOException {
+    private void writeBucket(Supplier<Cursor> source, OutputStream out) throws IOException {
         expiring = 0;
-        RecordWriter writer = writer(snapshot, source, range, out);
+        RecordWriter writer = writer(source, out);
         try (writer) {
             visit(
                     "export",
-                    snapshot,
                     source,
-                    range,
                     cursor -> {
                         writer.write(cursor.key(), cursor.value());
                         expiring += cursor.expiry() == null ? 0 : 1;
@@ -265,15 +252,12 @@ public final class ExportCommand implements Callable<Integer> {
         notices().expiryTimes(expiring);
     }
 
-    private void writeRecords(
-            Snapshot snapshot, Bucket source, Range range, TypedJson records, OutputStream target)
+    private void writeRecords(Supplier<Cursor> source, TypedJson records, OutputStream target)
             throws IOException {
         try (var out = new BufferedOutputStream(target, 64 << 10)) {
             visit(
                     "export",
-                    snapshot,
                     source,
-                    range,
                     cursor -> {
                         String line =
                                 valuesOnly
@@ -290,8 +274,7 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private RecordWriter writer(Snapshot snapshot, Bucket source, Range range, OutputStream out)
-            throws IOException {
+    private RecordWriter writer(Supplier<Cursor> source, OutputStream out) throws IOException {
         if (fileFormat() == RecordFormat.JSONL) {
             return valuesOnly
                     ? new JsonValueWriter(out)
@@ -300,8 +283,7 @@ public final class ExportCommand implements Callable<Integer> {
                             (key, value) ->
                                     hex.isSet() || !text.isImportable(key, value, Source.STRING));
         }
-        CsvShape shape =
-                valuesOnly ? columns(snapshot, source, range) : shape(snapshot, source, range);
+        CsvShape shape = valuesOnly ? columns(source) : shape(source);
         char separator = fileFormat() == RecordFormat.TSV ? '\t' : ',';
         return new CsvRecordWriter(
                 out, shape, new CsvRecordWriter.Dialect(separator, absent, spreadsheet));
@@ -319,13 +301,11 @@ public final class ExportCommand implements Callable<Integer> {
                 : RecordFormat.ofFile(output);
     }
 
-    private CsvShape columns(Snapshot snapshot, Bucket source, Range range) throws IOException {
+    private CsvShape columns(Supplier<Cursor> source) throws IOException {
         var columns = new ValueColumns();
         visit(
                 "inspect",
-                snapshot,
                 source,
-                range,
                 cursor -> {
                     try {
                         columns.add(cursor.value());
@@ -339,17 +319,12 @@ public final class ExportCommand implements Callable<Integer> {
         return columns.table();
     }
 
-    private CsvShape shape(Snapshot snapshot, Bucket source, Range range) throws IOException {
+    private CsvShape shape(Supplier<Cursor> source) throws IOException {
         if (hex.isSet()) {
             return new CsvShape.Hex();
         }
         var finder = new CsvShapeFinder(text);
-        visit(
-                "inspect",
-                snapshot,
-                source,
-                range,
-                cursor -> finder.observe(cursor.key(), cursor.value()));
+        visit("inspect", source, cursor -> finder.observe(cursor.key(), cursor.value()));
         CsvShape shape = finder.shape();
         if (shape instanceof CsvShape.Table table) {
             if (!spreadsheet) {
@@ -370,9 +345,8 @@ public final class ExportCommand implements Callable<Integer> {
         boolean visit(Cursor cursor) throws IOException;
     }
 
-    private void visit(String label, Snapshot snapshot, Bucket source, Range range, Visitor visitor)
-            throws IOException {
-        try (Cursor cursor = snapshot.scan(source, range);
+    private void visit(String label, Supplier<Cursor> source, Visitor visitor) throws IOException {
+        try (Cursor cursor = source.get();
                 var progress = progress(label)) {
             long entries = 0;
             while (cursor.next() && visitor.visit(cursor)) {

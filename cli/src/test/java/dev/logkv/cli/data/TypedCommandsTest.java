@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Codec;
 import dev.logkv.Expiry;
+import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Migration;
@@ -439,12 +440,17 @@ class TypedCommandsTest {
                                     "counts",
                                     KeyCodec.ofString(),
                                     Codec.ofString(),
-                                    List.of(),
+                                    List.of(
+                                            Index.of(
+                                                    "text",
+                                                    KeyCodec.ofString(),
+                                                    (String text) -> text)),
                                     List.of(failing)));
         }
 
         assertThat(refused("counts", "put", "a", 2)).contains("unfinished", "--hex");
         assertThat(refused("counts", "scan", "--json")).contains("unfinished");
+        assertThat(refused("counts", "scan", "--index", "text")).contains("a migration");
         assertThat(ok("counts", "scan")).startsWith("a\t");
         assertThat(ok("counts", "export", "--limit", 1)).hasLineCount(2);
         ok("counts", "delete", "--hex", "61");

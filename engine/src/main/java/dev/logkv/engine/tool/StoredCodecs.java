@@ -57,7 +57,7 @@ public final class StoredCodecs {
         private final Schema schema;
         private final boolean checksQuotes;
 
-        private Type(Schema schema, boolean checksQuotes) {
+        Type(Schema schema, boolean checksQuotes) {
             this.schema = schema;
             this.checksQuotes = checksQuotes;
         }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,9 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
 
     /** In a {@link #union}, marks a part that the newest schema lacks. It is never stored. */
     static final String EARLIER = "earlier";
+
+    /** Bounds the combinations of notes for a key with many parts. */
+    private static final int COMBINATIONS_MAX = 10_000;
 
     Schema(String label, String kind, List<Schema> parts) {
         this(label, kind, Map.of(), parts);
@@ -124,6 +128,40 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
     /** Returns this schema without notes, which describes only the encoding. */
     public Schema plain() {
         return new Schema(label, kind, parts.stream().map(Schema::plain).toList());
+    }
+
+    /**
+     * Returns the schemas that this plain schema of a key is likely to come from. Each part may
+     * have been mapped, and a string may have been one of the enums in a schema of values.
+     */
+    public List<Schema> withLikelyNotes(Schema values) {
+        List<Schema> all = List.of(this);
+        for (int i = 0; i < parts.size(); i++) {
+            int at = i;
+            List<Schema> before = all;
+            all =
+                    parts.get(i).withLikelyNotes(values).stream()
+                            .flatMap(part -> before.stream().map(each -> each.withPart(at, part)))
+                            .limit(COMBINATIONS_MAX)
+                            .toList();
+        }
+        var noted = new ArrayList<>(all);
+        if (kind.equals("string")) {
+            values.enums().distinct().forEach(constants -> noted.add(noted(ENUM, constants)));
+        }
+        return Stream.concat(noted.stream(), noted.stream().map(each -> each.noted(MAPPED, "")))
+                .toList();
+    }
+
+    private Schema withPart(int index, Schema part) {
+        var all = new ArrayList<>(parts);
+        all.set(index, part);
+        return new Schema(label, kind, notes, all);
+    }
+
+    private Stream<String> enums() {
+        return Stream.concat(
+                Stream.ofNullable(notes.get(ENUM)), parts.stream().flatMap(Schema::enums));
     }
 
     /** Returns the type tag of a named record's component, or null if it is unknown. */

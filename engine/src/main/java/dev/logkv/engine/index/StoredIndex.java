@@ -1,0 +1,118 @@
+package dev.logkv.engine.index;
+
+import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.index.Rows.IndexRow;
+import dev.logkv.engine.typed.Schema;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * An index in a snapshot, for a tool that has neither its declaration nor its function. Format:
+ * docs/format/typed-buckets.md. Thread-safe.
+ */
+public final class StoredIndex {
+
+    private final History history;
+    private final IndexRow row;
+    private final BucketReader entries;
+
+    /**
+     * Reads the row of an index.
+     *
+     * @throws IllegalStateException if the index is missing or unbuilt, or a migration is
+     *     unfinished
+     */
+    public StoredIndex(LogKV db, Snapshot snapshot, String bucket, String name) {
+        Bucket types = db.findBucket(TypedBuckets.TYPES);
+        Bucket indexes = db.findBucket(TypedBuckets.INDEXES);
+        History found = types == null ? null : History.read(snapshot.reader(types), bucket);
+        byte[] stored =
+                types == null || name.isEmpty()
+                        ? null
+                        : snapshot.get(types, Rows.key(bucket, name));
+        if (found == null || stored == null) {
+            List<Object> names =
+                    types == null
+                            ? List.of()
+                            : Rows.indexes(types, bucket).keySet().stream()
+                                    .map(List::getLast)
+                                    .toList();
+            throw new IllegalStateException(
+                    "bucket '%s' has no index '%s'; its indexes are %s"
+                            .formatted(bucket, name, names));
+        }
+        history = found;
+        row = Rows.INDEXES.decode(stored);
+        if (history.isMigrating() || !row.isBuilt() || indexes == null) {
+            throw new IllegalStateException(
+                    "%s of bucket '%s' is unfinished; let its program finish it"
+                            .formatted(
+                                    history.isMigrating()
+                                            ? "a migration"
+                                            : "the build of the index '" + name + "'",
+                                    bucket));
+        }
+        entries = snapshot.reader(indexes);
+    }
+
+    /** Returns the schema of the terms, without notes. */
+    public Schema terms() {
+        return Schema.parse(row.keys().split("#", 2)[0]);
+    }
+
+    /** Returns whether no write has bypassed the index, given the store's token. */
+    public boolean hasToken(long token) {
+        return row.hasToken(token);
+    }
+
+    /**
+     * Returns whether the index is known to be complete for the bucket's current codecs. Its
+     * fingerprint covers the notes of the terms, which are not stored, so this tries the likely
+     * ones.
+     */
+    public boolean hasCurrentFingerprint() {
+        String values = history.current().values();
+        return terms().withLikelyNotes(Schema.parse(values)).stream()
+                .map(terms -> (values + " " + terms).getBytes(StandardCharsets.UTF_8))
+                .map(
+                        text ->
+                                "#"
+                                        + HexFormat.of()
+                                                .toHexDigits(
+                                                        KeyHash.of(history.migration(), 0, text)))
+                .anyMatch(row.keys()::endsWith);
+    }
+
+    /** Returns the entries in a range of terms, without applying its limit. */
+    public Cursor scan(Range terms) {
+        byte[] from = entryKey(Objects.requireNonNullElse(terms.from(), new byte[0]));
+        byte[] to = terms.to();
+        Range range = Range.of(from, to == null ? Range.prefix(row.prefix()).to() : entryKey(to));
+        return entries.scan(terms.isReversed() ? range.reversed() : range);
+    }
+
+    /** Returns the key of the record that a cursor's current entry points to. */
+    public byte[] recordKey(Cursor entry) {
+        if (row.isUnique()) {
+            return entry.value();
+        }
+        byte[] key = entry.key();
+        return Arrays.copyOfRange(
+                key, key.length - ByteBuffer.wrap(entry.value()).getChar(), key.length);
+    }
+
+    private byte[] entryKey(byte[] term) {
+        byte[] id = row.prefix();
+        return ByteBuffer.allocate(id.length + term.length).put(id).put(term).array();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.logkv.engine.tool;
+
+import dev.logkv.BucketReader;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Range;
+import dev.logkv.Snapshot;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.index.StoredIndex;
+import dev.logkv.engine.typed.Schema;
+import dev.logkv.engine.typed.SchemaEncoder;
+import dev.logkv.engine.version.TokenFile;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the records of a snapshot by a stored index, without the program's classes. Thread-safe.
+ */
+public final class IndexReader {
+
+    private final LogKV db;
+    private final StoredIndex index;
+    private final BucketReader records;
+
+    /**
+     * Opens an index of a store on disk.
+     *
+     * @throws IllegalStateException if the index is missing or unbuilt, or a migration is
+     *     unfinished
+     */
+    public IndexReader(LogKV db, Snapshot snapshot, String bucket, String name) {
+        this.db = db;
+        index = new StoredIndex(db, snapshot, bucket, name);
+        records = snapshot.reader(db.bucket(bucket));
+    }
+
+    /** Returns why the index may disagree with the records, or null if it is trusted. */
+    public @Nullable String doubt() throws IOException {
+        if (!index.hasCurrentFingerprint()) {
+            return "cannot be confirmed to fit the bucket's codecs, as after a failed migration";
+        }
+        try (Directory directory =
+                new DiskFileSystem().openDirectory(db.directory().orElseThrow())) {
+            return index.hasToken(TokenFile.read(directory))
+                    ? null
+                    : "may have missed a write, as after a command's write or a restore";
+        }
+    }
+
+    /** Returns the type of the index keys. */
+    public StoredCodecs.Type keys() {
+        Schema terms = index.terms();
+        Schema first = terms.parts().getFirst();
+        return new StoredCodecs.Type(
+                terms.parts().size() == 1 && first.label().isEmpty() ? first : terms, true);
+    }
+
+    /**
+     * Encodes an index key or its leading components. Exactly their entries begin with the result.
+     */
+    public byte[] bound(Object tree) {
+        return new SchemaEncoder(false, false).encodeBound(index.terms(), tree);
+    }
+
+    /** Like {@link #bound}, but a key of text or bytes may continue after the given start. */
+    public byte[] prefix(Object tree) {
+        if (!List.of("string", "bytes").contains(keys().scalarKind())) {
+            return bound(tree);
+        }
+        // Two continuations, valid as text and as hexadecimal, differ just after the encoded start.
+        byte[] continued = bound(tree + "aa");
+        return Arrays.copyOf(continued, Arrays.mismatch(continued, bound(tree + "bb")));
+    }
+
+    /** Refuses bounds that are in the wrong order for a key with a reversed part. */
+    public void checkRange(byte[] from, byte[] to) {
+        new StoredCodecs.Type(index.terms(), true).checkRange(from, to);
+    }
+
+    /** Returns the records in a range of bounds, in index order and once for each matching key. */
+    public Cursor scan(Range bounds) {
+        return new IndexCursor(index, records, bounds);
+    }
+}
