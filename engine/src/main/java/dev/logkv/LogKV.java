@@ -385,7 +385,9 @@ public interface LogKV extends Bucket, AutoCloseable {
      * }</pre>
      *
      * <p>After repeated conflicts with other writes, the transaction gets priority: other writes to
-     * the data that it reads wait for up to 100 ms, and while its commit waits for the disk.
+     * the data that it reads wait for its commit. Priority times out after 100 ms plus four times
+     * the body's slowest retry, at most a minute, not counting waits for the disk. The third
+     * timeout ends the retries.
      *
      * <p>The body may write to this store only through the transaction. Inside it, all other write
      * methods of the store, including this one, throw {@link IllegalStateException}. A bucket that

@@ -27,9 +27,7 @@ public final class Overwrites {
     private final boolean keepsExpiry;
     private final Map<String, Target> targets = new HashMap<>();
 
-    /** The earlier batches of a bulk load, which the store shows only at its end; or null. */
-    private @Nullable Bucket loaded;
-
+    private boolean ignoresEarlierLines;
     private long dropped;
     private long droppedInBatch;
 
@@ -48,9 +46,11 @@ public final class Overwrites {
         return targets.computeIfAbsent(bucket, Target::new);
     }
 
-    /** Makes lookups prefer a copy of the entries that a bulk load has received. */
-    public void readFirst(Bucket copy) {
-        loaded = copy;
+    /**
+     * Makes each put overwrite the stored entry, for a bulk load, which cannot read its own lines.
+     */
+    public void ignoreEarlierLines() {
+        ignoresEarlierLines = true;
     }
 
     /** Ends the batch, after the caller has written it. */
@@ -119,7 +119,7 @@ public final class Overwrites {
             Instant next = given == null && keepsExpiry ? old : given;
             droppedInBatch += old != null && next == null ? 1 : 0;
             mayExpire |= next != null;
-            if (hasRecords || old != null || next != null) {
+            if (!ignoresEarlierLines && (hasRecords || old != null || next != null)) {
                 pending.put(key, new Entry(key, value, next));
             }
             return next;
@@ -172,7 +172,7 @@ public final class Overwrites {
             if (pending.containsKey(key) || isInDeletedRange(key)) {
                 return null;
             }
-            return loaded != null && loaded.get(key) != null ? loaded : db.findBucket(name);
+            return db.findBucket(name);
         }
     }
 }

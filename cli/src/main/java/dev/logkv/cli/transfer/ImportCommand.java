@@ -196,12 +196,10 @@ public final class ImportCommand implements Callable<Integer> {
         }
         checkNumbering();
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
-        var load =
-                new BulkImport(
-                        buckets.current(),
-                        context.streams(),
-                        overwrites,
-                        merges && text.hasRecords());
+        var load = new BulkImport(buckets.current(), context.streams());
+        if (bulk) {
+            overwrites.ignoreEarlierLines();
+        }
         var importer =
                 new Importer(
                         buckets,
@@ -232,7 +230,12 @@ public final class ImportCommand implements Callable<Integer> {
                                         ? report.stored()
                                         : "records stored: " + Humanize.count(importer.stored()))) {
             Runnable work = () -> storeAll(importer, first, others, total, report);
-            exitCode = end.run(bulk ? () -> load.run(work) : work);
+            Runnable loading =
+                    () -> {
+                        load.run(work);
+                        overwrites.report(context.streams());
+                    };
+            exitCode = end.run(bulk ? loading : work);
         } finally {
             if (!bulk) { // a load reports only once it is committed
                 overwrites.report(context.streams());

@@ -151,16 +151,28 @@ class CorrectionTest {
         assertThat(load(named(User.class))).isEqualTo(ADDA);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", " --bulk"})
-    void import_keyRepeatedWithinAndAcrossBatches_mergesInOrder(String mode) {
+    @Test
+    void bulkImport_keyRepeated_mergesTheLastLine_andSaysSo() {
+        store(named(User.class), ADDA);
+
+        assertThat(
+                        ok(
+                                        "import - --key id --bulk",
+                                        "{'id':'k','name':'Ada'}\n{'id':'k','cents':6}\n")
+                                .err())
+                .contains("replaced earlier ones");
+        assertThat(load(named(User.class))).isEqualTo(new User("k", "Adda", 6L));
+    }
+
+    @Test
+    void import_keyRepeatedWithinAndAcrossBatches_mergesInOrder() {
         store(named(User.class), ADDA);
         String input =
                 "{'id':'k','name':'Ada'}\n{'id':'k'}\n"
                         + "{'id':'other'}\n".repeat(1000)
                         + "{'id':'k','cents':6}\n";
 
-        assertThat(ok("import - --key id" + mode, input).err()).containsOnlyOnce("had one: 1)");
+        assertThat(ok("import - --key id", input).err()).containsOnlyOnce("had one: 1)");
         assertThat(load(named(User.class))).isEqualTo(new User("k", "Ada", 6L));
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.engine.index;
 
+import dev.logkv.engine.task.SpareCarriers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -31,7 +32,7 @@ final class ChangeLock {
                 Thread.currentThread().interrupt();
             }
             synchronized (this) {
-                return action.get();
+                return SpareCarriers.callPinned(action);
             }
         } finally {
             lock.unlock();

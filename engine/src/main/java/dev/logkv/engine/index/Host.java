@@ -65,8 +65,7 @@ public interface Host {
     }
 
     /**
-     * Puts one row at once, even from the body of a transaction. Unlike a batch, it does not wait
-     * for a transaction with priority that has read other rows.
+     * Puts one row at once, even from the body of a transaction.
      *
      * @param cause the write that needs this row, whose reserved disk space the row may use
      */

@@ -56,7 +56,8 @@ final class IndexDeclaration {
         this.order = new KeyOrder<>((KeyCodec<Object>) terms);
         Schema schema = order.schema();
         this.plain = schema.plain().toString();
-        this.stamp = plain + "#" + codecs.fingerprint(schema);
+        this.stamp =
+                plain + Rows.fingerprint(codecs.valueSchema.toString(), schema, codecs.migration);
     }
 
     Index<Object, Object> index() {
@@ -195,7 +196,11 @@ final class IndexDeclaration {
 
     /** Returns the key of the record that an entry points to. */
     byte[] recordKey(byte[] entryKey, byte[] entryValue) {
-        if (index.isUnique()) {
+        return recordKey(index.isUnique(), entryKey, entryValue);
+    }
+
+    static byte[] recordKey(boolean isUnique, byte[] entryKey, byte[] entryValue) {
+        if (isUnique) {
             return entryValue;
         }
         int keyBytes = ByteBuffer.wrap(entryValue).getChar();

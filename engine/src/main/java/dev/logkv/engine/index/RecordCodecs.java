@@ -1,11 +1,9 @@
 package dev.logkv.engine.index;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.index.Rows.CodecRow;
 import dev.logkv.engine.typed.Evolution;
 import dev.logkv.engine.typed.KeyOrder;
@@ -92,12 +90,6 @@ final class RecordCodecs<K, V> {
 
     CodecRow row() {
         return new CodecRow(keySchema.toString(), valueSchema.toString());
-    }
-
-    /** Returns a hash that changes with these codecs, or with the keys of an index. */
-    String fingerprint(Schema indexKeys) {
-        byte[] text = (valueSchema + " " + indexKeys).getBytes(UTF_8);
-        return HexFormat.of().toHexDigits(KeyHash.of(migration, 0, text));
     }
 
     /**

@@ -6,9 +6,12 @@ import dev.logkv.Cursor;
 import dev.logkv.KeyCodec;
 import dev.logkv.Range;
 import dev.logkv.TupleCodec;
+import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.typed.Schema;
 import java.lang.invoke.MethodHandles;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +110,15 @@ public final class Rows {
     /** Returns the key of a history. It has no index name, so release 045537da ignores the row. */
     static byte[] historyKey(String bucket) {
         return key(bucket + "\0history", "");
+    }
+
+    /**
+     * Returns the end of {@link IndexRow#keys}: a hash that changes with the codecs and with each
+     * migration.
+     */
+    static String fingerprint(String values, Schema terms, int migration) {
+        byte[] text = (values + " " + terms).getBytes(StandardCharsets.UTF_8);
+        return "#" + HexFormat.of().toHexDigits(KeyHash.of(migration, 0, text));
     }
 
     static byte[] idKey(String bucket) {

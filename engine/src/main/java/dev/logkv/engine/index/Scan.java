@@ -121,7 +121,8 @@ final class Scan<K, V> implements AutoCloseable {
         }
     }
 
-    private static Range within(byte[] prefix, Range range) {
+    /** Returns the range of the index entries for a range of terms, without its limit. */
+    static Range within(byte[] prefix, Range range) {
         byte[] from = range.from();
         byte[] to = range.to();
         Range entries =

@@ -6,15 +6,9 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.index.Rows.IndexRow;
 import dev.logkv.engine.typed.Schema;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * An index in a snapshot, for a tool that has neither its declaration nor its function. Format:
@@ -33,8 +27,8 @@ public final class StoredIndex {
      *     unfinished
      */
     public StoredIndex(LogKV db, Snapshot snapshot, String bucket, String name) {
-        Bucket types = db.findBucket(TypedBuckets.TYPES);
-        Bucket indexes = db.findBucket(TypedBuckets.INDEXES);
+        Bucket types = db.findBucket(Rows.TYPES);
+        Bucket indexes = db.findBucket(Rows.ENTRIES);
         History found = types == null ? null : History.read(snapshot.reader(types), bucket);
         byte[] stored =
                 types == null || name.isEmpty()
@@ -83,36 +77,17 @@ public final class StoredIndex {
     public boolean hasCurrentFingerprint() {
         String values = history.current().values();
         return terms().withLikelyNotes(Schema.parse(values)).stream()
-                .map(terms -> (values + " " + terms).getBytes(StandardCharsets.UTF_8))
-                .map(
-                        text ->
-                                "#"
-                                        + HexFormat.of()
-                                                .toHexDigits(
-                                                        KeyHash.of(history.migration(), 0, text)))
+                .map(terms -> Rows.fingerprint(values, terms, history.migration()))
                 .anyMatch(row.keys()::endsWith);
     }
 
     /** Returns the entries in a range of terms, without applying its limit. */
     public Cursor scan(Range terms) {
-        byte[] from = entryKey(Objects.requireNonNullElse(terms.from(), new byte[0]));
-        byte[] to = terms.to();
-        Range range = Range.of(from, to == null ? Range.prefix(row.prefix()).to() : entryKey(to));
-        return entries.scan(terms.isReversed() ? range.reversed() : range);
+        return entries.scan(Scan.within(row.prefix(), terms));
     }
 
     /** Returns the key of the record that a cursor's current entry points to. */
     public byte[] recordKey(Cursor entry) {
-        if (row.isUnique()) {
-            return entry.value();
-        }
-        byte[] key = entry.key();
-        return Arrays.copyOfRange(
-                key, key.length - ByteBuffer.wrap(entry.value()).getChar(), key.length);
-    }
-
-    private byte[] entryKey(byte[] term) {
-        byte[] id = row.prefix();
-        return ByteBuffer.allocate(id.length + term.length).put(id).put(term).array();
+        return IndexDeclaration.recordKey(row.isUnique(), entry.key(), entry.value());
     }
 }

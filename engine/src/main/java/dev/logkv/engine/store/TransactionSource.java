@@ -5,6 +5,7 @@ import dev.logkv.BucketReader;
 import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
+import dev.logkv.engine.task.SpareCarriers;
 import dev.logkv.engine.typed.MapSource;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,11 +58,17 @@ record TransactionSource(
     @Override
     public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
         synchronized (transaction.lock) {
-            Entry present = transaction.entry(bucket, key);
-            byte[] next = function.apply(valueOf(present));
-            replace(key, present, next);
-            return next;
+            return SpareCarriers.<byte @Nullable []>callPinned(
+                    () -> computeUnshared(key, function));
         }
+    }
+
+    /** Like {@link #compute}, for a transaction that no other thread can use meanwhile. */
+    byte @Nullable [] computeUnshared(byte[] key, UnaryOperator<byte @Nullable []> function) {
+        Entry present = transaction.entry(bucket, key);
+        byte[] next = function.apply(valueOf(present));
+        replace(key, present, next);
+        return next;
     }
 
     @Override

@@ -70,7 +70,7 @@ final class Transactions {
             Durability durability) {
         return run(
                 CallbackKind.FUNCTION,
-                transaction -> transaction.source(bucket, expiry).compute(key, function),
+                transaction -> transaction.source(bucket, expiry).computeUnshared(key, function),
                 durability);
     }
 

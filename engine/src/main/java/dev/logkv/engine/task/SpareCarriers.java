@@ -6,6 +6,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,19 @@ public final class SpareCarriers {
         }
         watches++;
         return watch;
+    }
+
+    /**
+     * Runs application code that the caller has put inside a monitor. The code may wait for a
+     * virtual thread.
+     */
+    public static <R extends @Nullable Object> R callPinned(Supplier<R> code) {
+        if (!MONITORS_PIN || !Thread.currentThread().isVirtual()) {
+            return code.get();
+        }
+        try (Watch ignored = watch()) {
+            return code.get();
+        }
     }
 
     private static synchronized void end(Watch watch) {

@@ -51,8 +51,8 @@ public final class WrittenKeys {
     }
 
     /**
-     * Returns whether a mutation may change a read set. A small batch is compared key by key. For
-     * example, a batch that reserves ids shares its bucket with a row that all typed writes read.
+     * Returns whether a mutation may change a read set. A small batch is compared key by key, so
+     * that it does not wait for a slow transaction that merely reads the same bucket.
      */
     static boolean mayChange(Mutation mutation, ReadSet reads) {
         WrittenKeys written = new WrittenKeys();

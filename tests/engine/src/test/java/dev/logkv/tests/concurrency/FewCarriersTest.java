@@ -10,6 +10,7 @@ import dev.logkv.FeedStart;
 import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
+import dev.logkv.Migration;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
@@ -26,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +83,7 @@ final class FewCarriersTest {
             try (LogKV db = LogKV.open(Path.of(arguments[0], "store"), options);
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 var program = new Program(db);
+                threads.submit(program::waitInFunctions).get();
                 List<Callable<Object>> tasks = new ArrayList<>();
                 for (int i = 0; i < THREADS; i++) {
                     int number = i;
@@ -91,6 +95,23 @@ final class FewCarriersTest {
                 }
                 program.report();
             }
+        }
+
+        /** Runs functions that wait for another virtual thread, as one that logs may do. */
+        private void waitInFunctions() {
+            UnaryOperator<Long> waiting =
+                    old ->
+                            CompletableFuture.supplyAsync(() -> 1L, Thread::startVirtualThread)
+                                    .join();
+            KeyCodec<Long> longs = KeyCodec.ofLong();
+            var typed = db.bucket("waiting", longs, longs);
+            db.update(tx -> typed.in(tx).compute(1L, waiting));
+            db.update(
+                    tx ->
+                            tx.asMap(db.bucket("map"), longs, longs)
+                                    .compute(1L, (key, old) -> waiting.apply(old)));
+            db.bucket("map").compute(longs.encode(1L), old -> longs.encode(waiting.apply(0L)));
+            db.bucket("waiting", longs, longs, List.of(), Migration.step(1, longs, longs, waiting));
         }
 
         private Object run(int number, Path directory) throws InterruptedException {
