@@ -7,6 +7,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.console.Streams;
 import dev.logkv.engine.tool.IndexReader;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.util.Arrays;
@@ -85,6 +86,7 @@ public final class BucketText {
     private final String rawForm;
     private @Nullable StoredCodecs codecs;
     private boolean isRead;
+    private boolean hasCreatedIncomplete;
     private Function<byte[], byte @Nullable []> overwritten = this::stored;
 
     /**
@@ -146,8 +148,29 @@ public final class BucketText {
 
     /** Returns the value to put under a key. A typed record keeps the components that it omits. */
     public byte[] merged(byte[] key, Field field) {
-        return convert(
-                field, false, (type, tree) -> type.merge(tree, () -> overwritten.apply(key)));
+        return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key)));
+    }
+
+    /** Returns the stored record from which an incomplete value takes its other components. */
+    private byte @Nullable [] toComplete(byte[] key) {
+        byte[] stored = overwritten.apply(key);
+        hasCreatedIncomplete |= stored == null;
+        return stored;
+    }
+
+    /** Returns whether {@link #merged} has left a value incomplete since the last call. */
+    public boolean takeIncomplete() {
+        boolean was = hasCreatedIncomplete;
+        hasCreatedIncomplete = false;
+        return was;
+    }
+
+    /** Warns if {@link #merged} has found no record to complete a value, as for a mistyped key. */
+    public void warnIfIncomplete(Streams streams) {
+        if (takeIncomplete()) {
+            streams.say(
+                    "a key had no record, so one was created without the components that the input omits");
+        }
     }
 
     /** Returns whether a key has a record whose components {@link #merged} would keep. */

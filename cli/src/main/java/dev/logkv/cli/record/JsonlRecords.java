@@ -43,6 +43,7 @@ public final class JsonlRecords implements RecordReader {
 
     private final Set<String> droppedNames = new LinkedHashSet<>();
     private long recordsWithDropped;
+    private long replacedEntirely;
 
     private final JsonLines lines;
     private final KeyRule rule;
@@ -108,8 +109,9 @@ public final class JsonlRecords implements RecordReader {
         Field keyField = take(KEY_NAMES, members, source);
         Field valueField = take(VALUE_NAMES, members, source);
         key = text.key(keyField, true);
-        if ("false".equals(members.get(MERGE)) && text.hasRecords()) {
+        if ("false".equals(members.get(MERGE)) && text.codecs() != null) {
             unused.remove(MERGE);
+            replacedEntirely += text.merges(key) ? 1 : 0;
             value = text.value(valueField, true);
         } else {
             value = text.merged(key, valueField);
@@ -211,6 +213,11 @@ public final class JsonlRecords implements RecordReader {
     @Override
     public List<String> warnings() {
         var warnings = new ArrayList<String>();
+        if (replacedEntirely > 0) {
+            warnings.add(
+                    "lines with \"merge\":false replaced their records entirely, without keeping omitted components (such lines: %s)"
+                            .formatted(Humanize.count(replacedEntirely)));
+        }
         if (hasLostTypes) {
             warnings.add(
                     "numbers and booleans were stored as text, because the bucket has no recorded codecs; before importing the output of 'export --json', open the bucket with its program");

@@ -167,7 +167,10 @@ public final class Overwrites {
             return entry == null ? null : entry.expiry();
         }
 
-        /** Returns the bucket to read a key from, or null if there is none or the batch decides. */
+        /**
+         * Returns the bucket to read a key from, or null if there is none or the batch has changed
+         * the key.
+         */
         private @Nullable Bucket bucketUnlessChanged(byte[] key) {
             if (pending.containsKey(key) || isInDeletedRange(key)) {
                 return null;

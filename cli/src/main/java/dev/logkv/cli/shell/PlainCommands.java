@@ -86,7 +86,11 @@ final class PlainCommands {
             if (Expiries.of(bucket, key) != null) {
                 return NOT_PLAIN; // the full command warns that it drops the expiry
             }
-            bucket.put(key, text.merged(key, field(words, 2)), Durability.BUFFERED);
+            byte[] value = text.merged(key, field(words, 2));
+            if (text.takeIncomplete()) {
+                return NOT_PLAIN; // the full command warns of that too
+            }
+            bucket.put(key, value, Durability.BUFFERED);
             return ExitCodes.OK;
         }
         if (arguments == 1 && name.equals("delete")) {

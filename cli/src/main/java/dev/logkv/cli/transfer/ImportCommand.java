@@ -242,6 +242,9 @@ public final class ImportCommand implements Callable<Integer> {
             }
         }
         if (exitCode == ExitCodes.OK) {
+            if (merges) {
+                text.warnIfIncomplete(context.streams());
+            }
             report.end(quiet.isSet());
         }
         return exitCode;

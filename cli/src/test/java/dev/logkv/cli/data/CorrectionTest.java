@@ -247,6 +247,17 @@ class CorrectionTest {
     }
 
     @Test
+    void write_thatCannotKeepOmittedComponents_saysSo() {
+        store(named(User.class), ADDA);
+
+        assertThat(ok("put k {'name':'Ada'} --keep-ttl", "").err()).isEmpty();
+        assertThat(ok("put typo {'name':'Ada'}", "").err()).contains("had no record");
+        assertThat(ok("import - --key id", "{'id':'other'}").err()).contains("had no record");
+        assertThat(ok("import -", "{'key':'k','merge':false,'value':{'name':'Ada'}}").err())
+                .contains("replaced their records entirely");
+    }
+
+    @Test
     void writes_toAnUntypedBucket_alsoReportADroppedExpiry() {
         ok("put large - --ttl 1h", "x".repeat(70_000));
         out("put n 1 --ttl 1h");

@@ -8,6 +8,7 @@ import dev.logkv.BucketReader;
 import dev.logkv.Durability;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
+import dev.logkv.engine.task.SpareCarriers;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -186,7 +187,8 @@ final class BucketAccess<K, V> {
                 bucket.enlist(transaction);
                 isEnlisted = true;
             }
-            return operation.apply(writer(transaction));
+            IndexedWriter writer = writer(transaction);
+            return SpareCarriers.callPinned(() -> operation.apply(writer));
         }
     }
 

@@ -175,8 +175,11 @@ final class BucketIndexes {
                 bucket.write(batch -> bucket.putRow(batch, index.name(), row));
                 layout = layout.with(new ActiveIndex(declared, row));
             } else {
-                host.warn(
-                        declared + " has missed a write or a change of its codecs, and is rebuilt");
+                if (!declared.codecs().isTrial()) { // a migration is expected to change the keys
+                    host.warn(
+                            declared
+                                    + " has missed a write or a change of its codecs, and is rebuilt");
+                }
                 wrong.add(declared);
             }
         }

@@ -20,8 +20,9 @@ final class ChangeLock {
     /** Runs an action under the lock. An interrupt does not end the wait. */
     <R> R call(Supplier<R> action) {
         boolean isInterrupted = false;
-        for (boolean isLocked = false; !isLocked; ) {
-            try {
+        for (boolean isLocked = lock.tryLock(); !isLocked; ) {
+            try (var ignored = SpareCarriers.watch()) { // the holder may run application code
+
                 isLocked = lock.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;

@@ -109,7 +109,7 @@ public interface Host {
      */
     void enterPass();
 
-    /** Runs a step of a migration, whose function must not read the half-converted bucket. */
+    /** Runs a step of a migration's trial, in which the function must not read the bucket. */
     void migrating(Bucket bucket, Runnable step);
 
     /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */

@@ -30,7 +30,7 @@ final class Ids implements KeyObserver {
     private static final int AHEAD_MAX = 1023;
 
     /**
-     * A reservation also covers this fraction of its id. For keys that are timestamps, in any unit,
+     * A reservation also covers its id divided by this. For keys that are timestamps, in any unit,
      * that is half an hour.
      */
     private static final int AHEAD_PART = 1_000_000;

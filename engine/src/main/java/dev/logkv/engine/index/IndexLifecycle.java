@@ -3,6 +3,7 @@ package dev.logkv.engine.index;
 import dev.logkv.Index;
 import dev.logkv.Load;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.task.SpareCarriers;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -35,7 +36,8 @@ final class IndexLifecycle {
         if (host.isForReading()) { // only gathers evidence for the queries
             declared.forEach(
                     index -> index.atOpen(bucket.row(index.declared.name(), types -> types)));
-        } else if (!indexes.tryTakeOver(declared)) {
+        } else if (!declared.isEmpty()
+                && !SpareCarriers.callPinned(() -> indexes.tryTakeOver(declared))) {
             changeLock.run(
                     () -> {
                         if (!codecs.isTrial()) {

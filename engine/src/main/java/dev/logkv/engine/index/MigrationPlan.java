@@ -205,10 +205,10 @@ final class MigrationPlan<K, V> {
 
     private IllegalArgumentException gap(Migration<?> step, int previous) {
         return refusal(
-                "migration %s must follow migration %s, but would follow %s; pass the missing migration, or if the numbers have a gap, declare the step with after(%s)",
+                "migration %s must follow migration %s, but %s precedes it; pass the missing migration, or if the numbers have a gap, declare the step with after(%s)",
                 step.number(),
                 step.predecessor(),
-                previous == 0 ? "none" : "migration " + previous,
+                previous == 0 ? "no migration" : "migration " + previous,
                 previous);
     }
 

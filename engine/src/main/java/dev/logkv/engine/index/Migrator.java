@@ -97,7 +97,7 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // Release 0.4.0 could begin a run that skips a migration. Such a run only gets a warning,
+        // Release 0cce96be could begin a run that skips a migration. That only causes a warning,
         // because no release can read a half-converted bucket.
         Entry first = bucket.writable().first();
         String skipped = first == null ? null : plan.skipped(conversion, first.value());
@@ -140,7 +140,11 @@ final class Migrator<K, V> {
             if (steps.isDone()) {
                 return;
             }
-            bucket.host().migrating(bucket.records(), () -> steps.step(work));
+            if (half == 0) {
+                bucket.host().migrating(bucket.records(), () -> steps.step(work));
+            } else {
+                steps.step(work); // unchecked, so that a run of release 0cce96be can finish
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package dev.logkv.engine.index;
 import dev.logkv.Cursor;
 import dev.logkv.Expiry;
 import dev.logkv.Index;
+import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.engine.index.Rows.CodecRow;
 import dev.logkv.engine.typed.Evolution;
@@ -95,10 +96,17 @@ final class TypedBucketOpener<K, V> {
                         lifecycle,
                         plan,
                         resumed != null ? resumed : plan.between(had, codecs.migration));
-        if (resumed == null) {
-            migrator.begin(indexes);
+        try {
+            if (resumed == null) {
+                migrator.begin(indexes);
+            }
+            migrator.rewrite();
+        } catch (LogKVException.OutOfSpace e) {
+            throw new LogKVException.OutOfSpace(
+                    "the migration of bucket '%s' has run out of space, and has lost no record; free some disk space, or raise diskBytesMax if it is set, and open the bucket again"
+                            .formatted(bucket.name()),
+                    e);
         }
-        migrator.rewrite();
     }
 
     private List<IndexTrust> changeCodecs(@Nullable History history) {

@@ -18,7 +18,6 @@ import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
 import dev.logkv.TypedChange;
 import dev.logkv.TypedEntry;
-import dev.logkv.engine.task.SpareCarriers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -270,13 +269,6 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
-        // Only a caller's transaction is locked while the function runs.
-        return access.transaction == null
-                ? modify(key, function)
-                : SpareCarriers.<@Nullable V>callPinned(() -> modify(key, function));
-    }
-
-    private @Nullable V modify(K key, UnaryOperator<@Nullable V> function) {
         byte[] encoded = encode(key);
         return access.<@Nullable V>update(
                 writer -> {
@@ -340,9 +332,10 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         if (sum != null) {
             return sum;
         }
-        var counters = (TypedBucketView<K, Long>) this;
+        var counters = (TypedBucket<K, Long>) this;
         return requireNonNull(
-                counters.modify(key, count -> count == null ? delta : Math.addExact(count, delta)));
+                counters.compute(
+                        key, count -> count == null ? delta : Math.addExact(count, delta)));
     }
 
     private byte[] encode(K key) {

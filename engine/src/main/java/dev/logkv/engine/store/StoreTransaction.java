@@ -232,17 +232,15 @@ final class StoreTransaction implements Transaction {
 
     /**
      * Runs an operation whose effect is the same if a value that it reads expires before the
-     * commit.
+     * commit. The caller holds {@link #lock}, unless no other thread has this transaction.
      */
     <R extends @Nullable Object> R ignoringExpiry(Supplier<R> operation) {
-        synchronized (lock) {
-            boolean before = ignoresExpiry;
-            ignoresExpiry = true;
-            try {
-                return operation.get();
-            } finally {
-                ignoresExpiry = before;
-            }
+        boolean before = ignoresExpiry;
+        ignoresExpiry = true;
+        try {
+            return operation.get();
+        } finally {
+            ignoresExpiry = before;
         }
     }
 

@@ -147,6 +147,12 @@ final class StoreTypes implements Host {
         return own(bucket).unguarded(parts);
     }
 
+    private void writeAtOnce(Mutation mutation, Durability durability) {
+        parts.isolation()
+                .starvationGuard()
+                .bypass(() -> parts.groupCommit().write(mutation, durability));
+    }
+
     private StoreBucket own(Bucket bucket) {
         return StoreBucket.of(bucket, parts.writePath());
     }
@@ -157,7 +163,7 @@ final class StoreTypes implements Host {
         operations.accept(batch);
         Mutation mutation = batch.finish();
         if (mutation.operations() > 0) {
-            parts.groupCommit().write(mutation, durability);
+            writeAtOnce(mutation, durability);
         }
     }
 
@@ -180,7 +186,7 @@ final class StoreTypes implements Host {
                         Operation.NEVER,
                         space,
                         rows::checkWritable);
-        parts.groupCommit().write(put, durability);
+        writeAtOnce(put, durability);
     }
 
     @Override

@@ -27,8 +27,9 @@ public final class SpareCarriers {
 
     private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
 
-    /** The shortest interval between checks. */
+    // The shortest and the longest interval between checks.
     private static final long CHECK_NANOS = 1_000_000;
+    private static final long CHECK_NANOS_MAX = 10_000_000;
 
     /** The added interval per spare carrier, which slows their growth during a long wait. */
     private static final long BACKOFF_NANOS = 30_000;
@@ -106,7 +107,8 @@ public final class SpareCarriers {
                     LockSupport.parkNanos(SEARCH_NANOS);
                     scheduler = findScheduler();
                 } else {
-                    LockSupport.parkNanos(CHECK_NANOS + spares.size() * BACKOFF_NANOS);
+                    LockSupport.parkNanos(
+                            Math.min(CHECK_NANOS + spares.size() * BACKOFF_NANOS, CHECK_NANOS_MAX));
                     check(scheduler);
                 }
             } catch (OutOfMemoryError e) {

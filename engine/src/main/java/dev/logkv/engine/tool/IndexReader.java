@@ -39,15 +39,15 @@ public final class IndexReader {
 
     /** Returns why the index may disagree with the records, or null if it is trusted. */
     public @Nullable String doubt() throws IOException {
-        if (!index.hasCurrentFingerprint()) {
-            return "cannot be confirmed to fit the bucket's codecs, as after a failed migration";
-        }
         try (Directory directory =
                 new DiskFileSystem().openDirectory(db.directory().orElseThrow())) {
-            return index.hasToken(TokenFile.read(directory))
-                    ? null
-                    : "may have missed a write, as after a command's write or a restore";
+            if (!index.hasToken(TokenFile.read(directory))) {
+                return "may have missed a write, as after a command's write or a restore";
+            }
         }
+        return index.hasCurrentFingerprint()
+                ? null
+                : "cannot be confirmed to fit the bucket's codecs, as after a failed migration or an upgrade";
     }
 
     /** Returns the type of the index keys. */

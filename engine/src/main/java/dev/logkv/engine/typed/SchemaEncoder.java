@@ -27,7 +27,6 @@ public final class SchemaEncoder {
 
     /** Stands for the stored value where nothing of it is kept. */
     @SuppressWarnings("UnnecessaryLambda") // the name explains the argument
-    private static final Supplier<@Nullable Object> NOTHING = () -> null;
 
     /** The schemas that enclose the one being encoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
@@ -100,7 +99,7 @@ public final class SchemaEncoder {
             case Schema.LIST -> {
                 for (Object each : elements(tree)) {
                     target.writeBytes(
-                            frame(schema.parts().getFirst(), each, checksQuotes, NOTHING));
+                            frame(schema.parts().getFirst(), each, checksQuotes, () -> null));
                 }
             }
             case Schema.SET, Schema.MAP -> writeSorted(schema, tree, target);
@@ -146,14 +145,14 @@ public final class SchemaEncoder {
                             schema.parts().getFirst(),
                             parts.getFirst(),
                             checksQuotes && !isObject,
-                            NOTHING);
+                            () -> null);
             byte[] value =
                     isMap
                             ? frame(
                                     schema.parts().getLast(),
                                     parts.getLast(),
                                     checksQuotes,
-                                    NOTHING)
+                                    () -> null)
                             : new byte[0];
             check(
                     sorted.put(key, value) == null,
@@ -224,7 +223,7 @@ public final class SchemaEncoder {
             if (stored instanceof Map<?, ?> old
                     && old.containsKey(name)
                     && !frames.containsKey(name)) {
-                frames.put(name, exact.frame(part, old.get(name), false, NOTHING));
+                frames.put(name, exact.frame(part, old.get(name), false, () -> null));
             }
             if (part.notes().containsKey(Schema.EARLIER)) {
                 hasUndeclared |= frames.containsKey(name);

@@ -65,6 +65,9 @@ public final class StarvationGuard {
     /** The begun turns, oldest first. Replaced under the monitor, and read without allocating. */
     private volatile Turn[] begun = {};
 
+    /** Set while the calling thread runs {@link #bypass}. */
+    private final ThreadLocal<@Nullable Boolean> isBypassing = new ThreadLocal<>();
+
     /** Guarded by this. */
     private long nextTicket;
 
@@ -145,8 +148,8 @@ public final class StarvationGuard {
 
         /**
          * Starts the clock, holds back new writers, and pauses for the writes that have already
-         * passed the guard. The latest turn limits that pause, because attempts can seem slow
-         * merely through competing for the processors.
+         * passed the guard. The pause is a fraction of one attempt, or of the previous turn if that
+         * was shorter: attempts that compete for the processors take longer than one with priority.
          */
         private void start(long attemptMillis) {
             long millis = TURN_MILLIS_MIN + TURN_ATTEMPTS * attemptMillis;
@@ -239,6 +242,19 @@ public final class StarvationGuard {
         begun = turns.toArray(new Turn[0]);
     }
 
+    /**
+     * Runs a write that waits for no turn, because its thread holds a lock that a turn's owner may
+     * need.
+     */
+    public void bypass(Runnable write) {
+        isBypassing.set(true);
+        try {
+            write.run();
+        } finally {
+            isBypassing.set(null);
+        }
+    }
+
     /** Returns whether a transaction has a turn. If not, {@link #giveWay} does nothing. */
     boolean hasTurn() {
         return begun.length > 0;
@@ -264,7 +280,7 @@ public final class StarvationGuard {
             if (turn.isOver()) {
                 continue;
             }
-            if (turn.owner == Thread.currentThread()) {
+            if (turn.owner == Thread.currentThread() || isBypassing.get() != null) {
                 return;
             }
             if (WrittenKeys.mayChange(mutation, turn.reads)) {

@@ -104,7 +104,14 @@ final class FewCarriersTest {
                             CompletableFuture.supplyAsync(() -> 1L, Thread::startVirtualThread)
                                     .join();
             KeyCodec<Long> longs = KeyCodec.ofLong();
-            var typed = db.bucket("waiting", longs, longs);
+            var typed =
+                    db.bucket(
+                            "waiting",
+                            longs,
+                            longs,
+                            List.of(Index.<Long, Long>of("waiting", longs, waiting)));
+            typed.put(2L, 2L);
+            db.update(tx -> typed.in(tx).delete(2L));
             db.update(tx -> typed.in(tx).compute(1L, waiting));
             db.update(
                     tx ->

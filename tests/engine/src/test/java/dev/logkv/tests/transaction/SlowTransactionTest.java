@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Codec;
 import dev.logkv.Durability;
+import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -236,6 +237,22 @@ final class SlowTransactionTest {
                 transaction -> orders.in(transaction).insert("slow"),
                 transaction ->
                         assertThat(contend(() -> orders.insert("quick"), 0).result).isCompleted());
+    }
+
+    /**
+     * An open that waited would hold the bucket's metadata lock, which the turn's owner may need.
+     */
+    @Test
+    void newIndex_duringTheTurnOfATypedWrite_doesNotWait() {
+        var orders = db.bucket("orders", KeyCodec.ofLong(), Codec.ofString());
+        Index<String, String> index = Index.of("text", KeyCodec.ofString(), text -> text);
+        Runnable open =
+                () -> db.bucket("orders", KeyCodec.ofLong(), Codec.ofString(), List.of(index));
+        withPriority(
+                KEY,
+                0,
+                transaction -> orders.in(transaction).put(1L, "slow"),
+                transaction -> assertThat(contend(open, 0).result).isCompleted());
     }
 
     /** On Java 21 the writers occupy all carriers, and the clock never ends the turn. */
