@@ -9,7 +9,6 @@ import dev.logkv.Durability;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.engine.task.SpareCarriers;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * snapshot, a transaction or a batch. Thread-safe.
  */
 final class BucketAccess<K, V> {
+
+    /** Aborts a direct write that a new index or new codecs have overtaken. */
+    private static final class NeedsTransaction extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+    }
 
     final IndexLifecycle lifecycle;
     final StoredBucket bucket;
@@ -122,20 +126,16 @@ final class BucketAccess<K, V> {
         if (batch != null || !isCurrent() || !allowsDirectWrite()) {
             return null;
         }
-        var isRefused = new AtomicBoolean();
         try {
-            return write.apply(
-                    () -> {
-                        if (!allowsDirectWrite()) {
-                            isRefused.set(true);
-                            throw new IllegalStateException("the write needs a transaction");
-                        }
-                    });
-        } catch (IllegalStateException e) {
-            if (isRefused.get()) {
-                return null;
-            }
-            throw e;
+            return write.apply(this::checkDirectWrite);
+        } catch (NeedsTransaction e) {
+            return null;
+        }
+    }
+
+    private void checkDirectWrite() {
+        if (!allowsDirectWrite()) {
+            throw new NeedsTransaction();
         }
     }
 

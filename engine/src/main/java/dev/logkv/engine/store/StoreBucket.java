@@ -328,9 +328,9 @@ class StoreBucket implements Bucket {
         transacting.check();
         checkWritable();
         announce(kind, key, value);
+        byte[] stable = durability == Durability.BUFFERED ? key : key.clone(); // as in append
         groupCommit.write(
-                new Mutation.Single(
-                        kind, id, key.clone(), value, expiryMillis, kind, precondition::run),
+                new Mutation.Single(kind, id, stable, value, expiryMillis, kind, precondition::run),
                 durability);
     }
 

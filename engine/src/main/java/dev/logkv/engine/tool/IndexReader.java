@@ -12,6 +12,7 @@ import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaEncoder;
 import dev.logkv.engine.version.TokenFile;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +40,18 @@ public final class IndexReader {
 
     /** Returns why the index may disagree with the records, or null if it is trusted. */
     public @Nullable String doubt() throws IOException {
+        var doubts = new ArrayList<String>();
         try (Directory directory =
                 new DiskFileSystem().openDirectory(db.directory().orElseThrow())) {
             if (!index.hasToken(TokenFile.read(directory))) {
-                return "may have missed a write, as after a command's write or a restore";
+                doubts.add("may have missed a write, as after a command's write or a restore");
             }
         }
-        return index.hasCurrentFingerprint()
-                ? null
-                : "cannot be confirmed to fit the bucket's codecs, as after a failed migration or an upgrade";
+        if (!index.hasCurrentFingerprint()) {
+            doubts.add(
+                    "cannot be confirmed to fit the bucket's codecs, as after a failed migration or an upgrade");
+        }
+        return doubts.isEmpty() ? null : String.join(", and ", doubts);
     }
 
     /** Returns the type of the index keys. */
