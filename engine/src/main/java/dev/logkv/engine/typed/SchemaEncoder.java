@@ -25,9 +25,6 @@ public final class SchemaEncoder {
     /** The name that precedes a component of a key, if the input has names. */
     private record Label(Object name) {}
 
-    /** Stands for the stored value where nothing of it is kept. */
-    @SuppressWarnings("UnnecessaryLambda") // the name explains the argument
-
     /** The schemas that enclose the one being encoded, innermost first. */
     private final List<Schema> enclosing = new ArrayList<>();
 
