@@ -270,7 +270,10 @@ final class BucketIndexes {
         }
     }
 
-    /** Removes all indexes from the layout. Writes of bytes stay refused. */
+    /**
+     * Stops writers from maintaining any index, but leaves the stored entries. The bucket's untyped
+     * handle still refuses writes.
+     */
     void deactivateAll() {
         synchronized (bucket) {
             publish(List.of());

@@ -22,7 +22,6 @@ final class ChangeLock {
         boolean isInterrupted = false;
         for (boolean isLocked = lock.tryLock(); !isLocked; ) {
             try (var ignored = SpareCarriers.watch()) { // the holder may run application code
-
                 isLocked = lock.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;

@@ -57,12 +57,11 @@ public interface Host {
     /** Returns a handle whose writes are neither refused nor reported. */
     Bucket unguarded(Bucket bucket);
 
-    /** Writes a batch at once, even from the body of a transaction. */
-    void write(Consumer<Batch> operations, Durability durability);
-
-    default void write(Consumer<Batch> operations) {
-        write(operations, durability());
-    }
+    /**
+     * Writes a batch with the default durability, even from the body of a transaction. It does not
+     * wait for transactions with priority.
+     */
+    void write(Consumer<Batch> operations);
 
     /**
      * Puts one row at once, even from the body of a transaction.

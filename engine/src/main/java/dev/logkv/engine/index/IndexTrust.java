@@ -28,7 +28,10 @@ final class IndexTrust {
     /** The id of the newest stored index that was built or accepted for this declaration. */
     private final AtomicInteger acceptedId = new AtomicInteger();
 
-    /** Whether a sampled record lacked its entry, although the index had the right fingerprint. */
+    /**
+     * Whether a record that the open sampled had no index entry. A matching fingerprint is then not
+     * enough to trust the index.
+     */
     private volatile boolean hasFailedSample;
 
     /** The sequence number of the last snapshot in which a comparison found the index correct. */
@@ -141,7 +144,7 @@ final class IndexTrust {
         }
     }
 
-    /** Returns the message for an index that {@link #ifBuilt} has not found. */
+    /** Returns the error message for an index that is absent, unfinished or redefined. */
     String notBuilt() {
         bucket.checkExists();
         return declared

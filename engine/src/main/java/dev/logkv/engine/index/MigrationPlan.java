@@ -51,7 +51,8 @@ final class MigrationPlan<K, V> {
 
     /**
      * Refuses a step that does not fit its successor, or the current codecs if it is the last.
-     * Every open checks all steps, so a mistake shows in development, where no release is skipped.
+     * Every open compares the numbers and schemas of all steps. A mismatch that only decoding
+     * reveals is left to the trial.
      */
     private void checkStep(Migration<?> step, @Nullable Migration<?> next) {
         Codec<?> written = step.newCodec();
@@ -180,7 +181,10 @@ final class MigrationPlan<K, V> {
         }
     }
 
-    /** Returns the migrations that run for a range of numbers, inclusive. */
+    /**
+     * Returns the migrations to run among those numbered {@code first} to {@code last}: all steps,
+     * or only the first jump.
+     */
     private List<? extends Migration<?>> select(int first, int last) {
         return migrations.stream()
                 .filter(each -> each.number() >= first && each.number() <= last)

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pass that tries a conversion on every record. It runs the same transactions as the rewrite,
- * and aborts each one, so whatever would fail in the rewrite fails here first. Not thread-safe.
+ * and aborts each one, so a function that the rewrite would refuse fails here first. Not
+ * thread-safe.
  *
  * <p>The trial also refuses a step whose results change from call to call. A function that drops
  * the duplicates it has seen, for example, would drop every record in the rewrite. Each record is

@@ -99,7 +99,10 @@ class StoreBucket implements Bucket {
      */
     private volatile @Nullable KeyObserver observer;
 
-    /** Whether a step of a migration runs. Not volatile: only the migrating thread must see it. */
+    /**
+     * Whether a migration's trial is converting this bucket's records. Not volatile: only the
+     * migrating thread must see it.
+     */
     boolean isMigrating;
 
     StoreBucket(StoreParts parts, String name, int id, @Nullable StoreTypes types) {
@@ -334,7 +337,7 @@ class StoreBucket implements Bucket {
                 durability);
     }
 
-    private static byte putKind(boolean expires) {
+    static byte putKind(boolean expires) {
         return expires ? OperationKind.PUT_EXPIRING : OperationKind.PUT;
     }
 

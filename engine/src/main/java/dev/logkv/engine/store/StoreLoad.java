@@ -2,7 +2,6 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Load;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.load.LoadInput;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +63,7 @@ final class StoreLoad implements Load {
         Arguments.checkKey(key);
         Arguments.checkValue(value);
         long expiryMillis = expiry == null ? Operation.NEVER : Arguments.expiryMillis(expiry);
-        bucket.announce(
-                expiry == null ? OperationKind.PUT : OperationKind.PUT_EXPIRING, key, value);
+        bucket.announce(StoreBucket.putKind(expiry != null), key, value);
         synchronized (lock) {
             checkUsable();
             try {

@@ -158,12 +158,12 @@ final class StoreTypes implements Host {
     }
 
     @Override
-    public void write(Consumer<Batch> operations, Durability durability) {
+    public void write(Consumer<Batch> operations) {
         BatchBuilder batch = BatchBuilder.of(parts);
         operations.accept(batch);
         Mutation mutation = batch.finish();
         if (mutation.operations() > 0) {
-            writeAtOnce(mutation, durability);
+            writeAtOnce(mutation, durability());
         }
     }
 

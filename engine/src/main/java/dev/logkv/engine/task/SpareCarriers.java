@@ -73,7 +73,8 @@ public final class SpareCarriers {
                 start("logkv-carrier-watcher", new SpareCarriers()::checkWhileWatched);
                 hasWatcher = true;
             } catch (OutOfMemoryError e) {
-                // Most waits end without a spare carrier, and the next watch tries again.
+                // The watcher thread could not start. The caller continues, since most waits need
+                // no spare carrier, and the next watch tries to start the thread again.
             }
         }
         watches++;

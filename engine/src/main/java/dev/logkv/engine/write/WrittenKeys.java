@@ -17,7 +17,10 @@ import java.util.Set;
  */
 public final class WrittenKeys {
 
-    /** The largest batch that is decoded to find its keys. Decoding needs a native copy. */
+    /**
+     * The largest batch that is decoded to find its keys. Decoding copies the batch to native
+     * memory, so a larger batch counts as changing all keys of its buckets.
+     */
     private static final int DECODED_BYTES_MAX = 64 << 10;
 
     private final Set<BucketKey> keys = new HashSet<>();
