@@ -8,6 +8,7 @@ import dev.logkv.cli.console.Streams;
 import dev.logkv.server.resp.InlineRequest;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.Text;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,12 +33,14 @@ final class RedisConf {
     private final Map<String, Directive> directives = new LinkedHashMap<>();
     private int includes;
 
+    /** Redis's working directory, which changes at each {@code dir} line. */
+    private Path directory = Path.of("");
+
     private RedisConf(Streams streams) {
         this.streams = streams;
     }
 
-    /** Returns the last directive of each name, and of each user. */
-    static Map<String, Directive> read(List<String> arguments, Streams streams) throws IOException {
+    static RedisConf read(List<String> arguments, Streams streams) throws IOException {
         var conf = new RedisConf(streams);
         int next = 0;
         if (!arguments.isEmpty() && !arguments.getFirst().startsWith("--")) {
@@ -60,14 +63,30 @@ final class RedisConf {
             }
             conf.add(words, origin);
         }
-        return conf.directives;
+        return conf;
+    }
+
+    /** Returns the last directive of each name, and of each user. */
+    Map<String, Directive> directives() {
+        return directives;
+    }
+
+    Path directory() {
+        return directory;
     }
 
     private void addFile(String name) throws IOException {
         if (++includes > INCLUDES_MAX) {
             throw CommandFailure.usage("too many files are included; does one include itself?");
         }
-        for (InputFile file : new InputFile(Path.of(name)).expand()) {
+        boolean isPattern = Glob.isPattern(name) && !new File(name).exists();
+        List<Path> paths =
+                isPattern ? Glob.expand(directory, name) : List.of(directory.resolve(name));
+        if (paths.isEmpty()) {
+            streams.say("no file matches " + name); // Redis continues too
+        }
+        for (Path path : paths) {
+            var file = new InputFile(path);
             List<String> lines = ConfigFile.text(file, streams).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 String origin = file + ":" + (i + 1);
@@ -91,6 +110,9 @@ final class RedisConf {
             directives.put("user " + words.get(1), directive);
         } else {
             directives.put(directive.name(), directive);
+            if (directive.name().equals("dir")) {
+                directory = directory.resolve(directive.value());
+            }
         }
     }
 

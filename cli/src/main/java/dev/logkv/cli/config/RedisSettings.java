@@ -5,6 +5,7 @@ import dev.logkv.cli.config.RedisConf.Directive;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.SizeConverter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class RedisSettings {
 
     private static final String MAX_DISK = "max-disk";
+    private static final String STORE = "store";
     private static final String POLICY = "maxmemory-policy";
     private static final long MAX_DISK_MIB_MIN = 32;
 
@@ -31,6 +33,7 @@ public final class RedisSettings {
             Set.of("dbfilename", "appendfilename", "appenddirname");
 
     private final Schema schema;
+    private final Path directory;
     private final Map<String, Directive> directives;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, String> parameters = new LinkedHashMap<>();
@@ -40,7 +43,14 @@ public final class RedisSettings {
 
     RedisSettings(List<String> arguments, Schema schema, Streams streams) throws IOException {
         this.schema = schema;
-        directives = RedisConf.read(arguments, streams);
+        RedisConf conf = RedisConf.read(arguments, streams);
+        directives = conf.directives();
+        // Version 0.4.0 ignored all but the last 'dir'. A store that it created there stays in use.
+        Path last = Path.of(value("dir", ""));
+        boolean isOld =
+                Files.exists(last.resolve(STORE))
+                        && Files.notExists(conf.directory().resolve(STORE));
+        directory = isOld ? last : conf.directory();
         var problems = new ArrayList<String>();
         for (Directive directive : directives.values()) {
             try {
@@ -56,6 +66,26 @@ public final class RedisSettings {
     public String value(String name, String ifAbsent) {
         Directive directive = directives.get(name);
         return directive == null ? ifAbsent : directive.value();
+    }
+
+    /** Returns the directory of Redis's files, against which its relative paths are resolved. */
+    public Path directory() {
+        return directory.toAbsolutePath().normalize();
+    }
+
+    /** Fails if the password is empty. That is more often an unreadable secret than a choice. */
+    public void checkPasswordIsNotEmpty() {
+        if (value("requirepass", "absent").isEmpty()) {
+            throw CommandFailure.usage(
+                    "'requirepass' is empty, but other machines can reach this server, so clients must authenticate. "
+                            + secretAdvice()
+                            + ". If the service has no password, remove 'requirepass'");
+        }
+    }
+
+    private static String secretAdvice() {
+        return "If a shell command supplies the password, check that its variable is set, and that the user %s may read its file"
+                .formatted(System.getProperty("user.name"));
     }
 
     /** Returns the parameters to set with {@code CONFIG SET}. */
@@ -107,7 +137,7 @@ public final class RedisSettings {
                 parameters.putIfAbsent("busy-reply-threshold", "5000");
             }
         }
-        all.putIfAbsent("dir", setting("dir", "store", "redis-server"));
+        all.putIfAbsent("dir", setting("dir", STORE, "redis-server"));
         Directive memory = directives.get("maxmemory");
         Setting policy = all.get(POLICY);
         boolean evicts =
@@ -145,7 +175,8 @@ public final class RedisSettings {
         switch (name) {
             case "requirepass", Schema.PASSWORD -> {
                 if (directive.values().size() != 1) {
-                    throw new IllegalArgumentException("'" + name + "' needs exactly one value");
+                    throw new IllegalArgumentException(
+                            "'" + name + "' needs exactly one value. " + secretAdvice());
                 }
                 if (value.isEmpty()) {
                     notes.add("'" + name + "' is empty, so it sets no password");
@@ -153,7 +184,7 @@ public final class RedisSettings {
                     set(directive, Schema.PASSWORD, directive.value());
                 }
             }
-            case "dir" -> set(directive, name, Path.of(directive.value(), "store").toString());
+            case "dir" -> set(directive, name, directory.resolve(STORE).toString());
             case "appendfsync" -> setIf(value.equals("always"), directive, "sync", Schema.YES);
             case "loglevel" -> setIf(value.equals("debug"), directive, "debug", Schema.YES);
             case "protected-mode" ->
@@ -199,7 +230,12 @@ public final class RedisSettings {
                 throw new IllegalArgumentException("'" + directive.name() + "' needs a value");
             }
             String value = isBare ? Schema.YES : directive.value();
-            setIf(!value.isEmpty(), directive, name, value);
+            boolean isPath = directive.name().matches("aclfile|unixsocket");
+            setIf(
+                    !value.isEmpty(),
+                    directive,
+                    name,
+                    isPath ? directory.resolve(value).toString() : value);
         } else if (RedisDirectives.PARAMETERS.matcher(name).matches()) {
             if (!directive.value().matches("(?i)-?\\d{1,18}[kmg]?b?")) {
                 throw new IllegalArgumentException("'" + name + "' needs a number");

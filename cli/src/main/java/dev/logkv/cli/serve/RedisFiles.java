@@ -30,6 +30,9 @@ final class RedisFiles {
     private static final Pattern MANIFEST_LINE =
             Pattern.compile("file (\\S+) seq \\d+ type ([bih])(?: .*)?|#.*|");
 
+    /** The variable in which the image lists directories, one on each line. */
+    private static final String OTHER_VOLUMES = "_LOGKV_REDIS_DIRECTORIES";
+
     private static final int FILES_SHOWN = 3;
 
     private RedisFiles() {}
@@ -61,8 +64,16 @@ final class RedisFiles {
                                 remedy));
     }
 
-    static Path directory(RedisSettings redis) {
-        return Path.of(redis.value("dir", "")).toAbsolutePath().normalize();
+    /** Warns of the volumes in which the image's start script has found other files of Redis. */
+    static void warnOfOtherVolumes() {
+        System.getenv()
+                .getOrDefault(OTHER_VOLUMES, "")
+                .lines()
+                .forEach(
+                        directory ->
+                                ServerLog.warn(
+                                        "%s seems to hold data of Redis, which this server has not loaded. To load it, mount that directory at /data before clients write here"
+                                                .formatted(directory)));
     }
 
     /** Returns Redis's snapshot and the parts of its append-only file, as far as they exist. */
@@ -89,16 +100,16 @@ final class RedisFiles {
     }
 
     private static List<Path> snapshot(RedisSettings redis) {
-        Path file = directory(redis).resolve(redis.value("dbfilename", "dump.rdb"));
+        Path file = redis.directory().resolve(redis.value("dbfilename", "dump.rdb"));
         return Files.notExists(file) ? List.of() : List.of(file);
     }
 
     private static List<Path> appendOnly(RedisSettings redis) throws IOException {
         String name = redis.value("appendfilename", "appendonly.aof");
-        Path parts = directory(redis).resolve(redis.value("appenddirname", "appendonlydir"));
+        Path parts = redis.directory().resolve(redis.value("appenddirname", "appendonlydir"));
         Path manifest = parts.resolve(name + ".manifest");
         if (Files.notExists(manifest)) {
-            Path single = directory(redis).resolve(name); // before Redis 7
+            Path single = redis.directory().resolve(name); // before Redis 7
             return Files.notExists(single) ? List.of() : List.of(single);
         }
         var files = new ArrayList<Path>();

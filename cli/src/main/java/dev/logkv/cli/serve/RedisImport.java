@@ -1,12 +1,7 @@
 package dev.logkv.cli.serve;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.command.Directories;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Interruption;
@@ -17,11 +12,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,13 +25,15 @@ import java.util.List;
  * beside the store identifies those that existed when it was created.
  */
 final class RedisImport {
+    private final FirstStart start;
     private final Path store;
     private final Path receipt;
     private final RedisSettings redis;
 
-    RedisImport(Path store, RedisSettings redis) {
-        this.store = store.toAbsolutePath().normalize();
-        this.receipt = Path.of(this.store + ".from-redis");
+    RedisImport(FirstStart start, RedisSettings redis) {
+        this.start = start;
+        this.store = start.store();
+        this.receipt = start.receipt();
         this.redis = redis;
     }
 
@@ -51,21 +46,26 @@ final class RedisImport {
             if (!Files.exists(receipt) || !checkUnchanged(RedisFiles.all(redis))) {
                 RedisFiles.warning(store).ifPresent(ServerLog::warn);
             }
+            if (Files.exists(receipt) && Files.size(receipt) == 0) {
+                RedisFiles.warnOfOtherVolumes(); // the store began empty
+            }
             return List.of();
         }
         List<Path> files = RedisFiles.toLoad(redis);
         if (!files.isEmpty()) {
             return files;
         }
-        List<Path> others = RedisFiles.filesIn(RedisFiles.directory(redis));
+        List<Path> others = RedisFiles.filesIn(redis.directory());
         if (!others.isEmpty()) {
             throw CommandFailure.unusable(
                     "found %s, but Redis would load none with these settings; give --dbfilename, --appendfilename or --appendonly, or move these files away to start empty"
                             .formatted(others));
         }
         if (Files.isWritable(store.resolveSibling(""))) {
-            Files.writeString(receipt, ""); // so that files that appear later are noticed
+            start.begin();
+            start.writeReceipt(List.of()); // so that files that appear later are noticed
         }
+        RedisFiles.warnOfOtherVolumes();
         RedisFiles.warning(store).ifPresent(ServerLog::warn);
         return List.of();
     }
@@ -79,20 +79,13 @@ final class RedisImport {
     void load(List<Path> files, ServerOptions.Builder options, Streams streams) throws IOException {
         ServerLog.info("loading the data of Redis from " + files);
         try {
-            if (createStore(files, options, streams)) {
-                return;
-            }
+            createStore(files, options, streams);
         } catch (AccessDeniedException | FileNotFoundException e) {
             streams.say(
                     "the user %s must be able to read Redis's files, and to write to their directory"
                             .formatted(System.getProperty("user.name")));
             throw e;
-        } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
-            streams.say(
-                    "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
-            throw e;
         }
-        throw CommandFailure.unusable("another server is loading Redis's files into " + store);
     }
 
     private boolean checkUnchanged(List<Path> files) throws IOException {
@@ -113,33 +106,24 @@ final class RedisImport {
                         .formatted(files));
     }
 
-    /** Returns false if another server is creating the store, or has just created it. */
-    private boolean createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
+    private void createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
             throws IOException {
-        Path scratch = Path.of(store + ".loading");
-        Files.createDirectories(store.resolveSibling(""));
-        try (FileChannel lock = FileChannel.open(receipt, CREATE, WRITE)) {
-            if (lock.tryLock() == null || DiskStores.holdsStore(store)) {
-                return false;
+        List<String> identities = identities(RedisFiles.all(redis));
+        start.begin();
+        try {
+            String summary = SavedData.load(files, start.scratch(), options, streams);
+            if (!identities.equals(identities(RedisFiles.all(redis)))) {
+                throw CommandFailure.unusable(
+                        "Redis's files changed while they were loaded; stop Redis first");
             }
-            try {
-                Directories.deleteTree(scratch);
-                List<String> identities = identities(RedisFiles.all(redis));
-                String summary = SavedData.load(files, scratch, options, streams);
-                if (!identities.equals(identities(RedisFiles.all(redis)))) {
-                    throw CommandFailure.unusable(
-                            "Redis's files changed while they were loaded; stop Redis first");
-                }
-                lock.truncate(0).write(UTF_8.encode(String.join("\n", identities) + "\n"));
-                lock.force(true);
-                Files.move(scratch, store, StandardCopyOption.ATOMIC_MOVE);
-                Directories.sync(store.resolveSibling(""));
-                ServerLog.info("loaded " + summary);
-                warnOfStale(files);
-                return true;
-            } finally {
-                Directories.deleteTree(scratch);
-            }
+            start.writeReceipt(identities);
+            start.installScratch();
+            ServerLog.info("loaded " + summary);
+            warnOfStale(files);
+        } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
+            streams.say(
+                    "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
+            throw e;
         }
     }
 

@@ -69,6 +69,7 @@ final class ServerRun {
     private final StoreArguments store;
     private final ServerSettings settings;
     private final StopSignal stop;
+    private final FirstStart firstStart;
 
     private ServerRun(
             ServeArguments given, StoreArguments store, ServerSettings settings, StopSignal stop) {
@@ -76,6 +77,7 @@ final class ServerRun {
         this.store = store;
         this.settings = settings;
         this.stop = stop;
+        this.firstStart = new FirstStart(store.directory());
     }
 
     /** Checks the settings and reads the files that they name, but changes nothing. */
@@ -134,7 +136,9 @@ final class ServerRun {
         ClusterRestore.checkFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (redis != null && !isNode) {
-            run.replaceRedis(new RedisImport(store.directory(), redis), context.streams());
+            try (FirstStart start = run.firstStart) {
+                run.replaceRedis(new RedisImport(start, redis), context.streams());
+            }
         } else {
             RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
             if (isNode) {
@@ -176,6 +180,7 @@ final class ServerRun {
             }
             // The server is listed again, so that it closes before its store.
             try (Stores.Session session = openStore();
+                    var _ = firstStart.watch(session.db());
                     server) {
                 server.serve(session.db());
                 if (streams.isInterrupted()) {
@@ -195,11 +200,12 @@ final class ServerRun {
                         .whenComplete((_, _) -> streams.interrupt());
     }
 
-    private void serveStore() {
+    private void serveStore() throws IOException {
         if (!DiskStores.holdsStore(store.directory())) {
             checkPortsAreFree();
         }
         try (Stores.Session session = openStore();
+                var _ = firstStart.watch(session.db());
                 LogKVServer server = start(session.db(), settings.options());
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
@@ -233,6 +239,7 @@ final class ServerRun {
     }
 
     private void serveUntilStopped(LogKVServer server, LogKV db, WarmUp warmUp) {
+        firstStart.succeed();
         reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
         reportBuckets(db);
         reportReady(server);

@@ -81,7 +81,10 @@ class RedisSettingsTest {
                 "--loadmodule search.so       | no modules",
                 "--databases 17               | 16 databases",
                 "--port 0                     | listens on TCP",
-                "--requirepass                | exactly one value",
+                "--requirepass                | may read its file",
+                "--requirepass --hz 10        | may read its file",
+                "--include [[:digit:]].conf   | write a range",
+                "--include [1.conf            | cannot expand",
                 "--requirepass my hunter2     | exactly one value",
                 "--requirepass=hunter2        | a name, a space and a value",
                 "--requirepas hunter2         | unknown setting",
@@ -129,6 +132,58 @@ class RedisSettingsTest {
         assertThat(apply(Map.of(), "--requirepass", "--x", "--hz", "1").password())
                 .isEqualTo("--x");
         assertThat(apply(Map.of(), "--requirepass", "").password()).isNull();
+    }
+
+    @Test
+    void relativePaths_followTheDirectoryAsInRedis() throws IOException {
+        Files.writeString(temp.resolve("inner.conf"), "dir data");
+
+        Configuration configuration =
+                apply(
+                        Map.of(),
+                        "--aclfile users.acl",
+                        "--dir",
+                        temp.toString(),
+                        "--include inner.conf",
+                        "--unixsocket redis.sock");
+
+        Path data = temp.resolve("data");
+        assertThat(Objects.requireNonNull(configuration.redis()).directory()).isEqualTo(data);
+        assertThat(SERVE.getCommandSpec().args())
+                .map(argument -> argument.<Object>getValue())
+                .contains(
+                        data.resolve("store"),
+                        data.resolve("users.acl"),
+                        data.resolve("redis.sock"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a/*.conf      | 2",
+                "a/[13].conf   | 1",
+                "a/[^2].conf   | 1",
+                "a/[!2].conf   | 1",
+                "*/1.conf      | 3",
+                "?/2.con?      | 2",
+                "c/*           | none",
+                "c/.*          | 4",
+                "a/{1,2}*      | none",
+                "missing/*.conf | none"
+            })
+    void include_takesThePatternsOfRedis(String pattern, String lastValue) throws IOException {
+        int value = 0;
+        for (String name : List.of("a/1.conf", "a/2.conf", "b/1.conf", "c/.hidden.conf", "file")) {
+            Files.createDirectories(temp.resolve(name).getParent());
+            Files.writeString(temp.resolve(name), "hz " + ++value);
+        }
+
+        Configuration configuration =
+                apply(Map.of(), "--dir", temp.toString(), "--include", pattern);
+
+        assertThat(Objects.requireNonNull(configuration.redis()).value("hz", "none"))
+                .isEqualTo(lastValue);
     }
 
     private Configuration apply(Map<String, String> environment, String... arguments)

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,9 @@ class RedisImportTest {
 
     private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
     private final Streams streams = Streams.of(InputStream.nullInputStream(), messages, messages);
+
+    /** The part of a start that runs while the store is open. */
+    private BiConsumer<FirstStart, LogKV> serving = (start, _) -> start.succeed();
 
     @Test
     void appendOnlyFile_isReplayedWithoutExpiry_upToItsLastCompleteTransaction()
@@ -99,7 +103,6 @@ class RedisImportTest {
 
     @Test
     void filesThatCannotBeLoaded_leaveNoStore() throws IOException {
-        assertThat(start()).isFalse();
         Path snapshot = Files.write(volume.resolve("6379.rdb"), new byte[] {'R', 'E', 'D'});
         assertThatThrownBy(this::start).hasMessageContaining("--dbfilename");
         assertThatThrownBy(() -> start("--dbfilename", "6379.rdb"))
@@ -111,8 +114,7 @@ class RedisImportTest {
         assertThatThrownBy(() -> start("--appendonly", "yes"))
                 .hasMessageContaining("corrupt after 1 command");
 
-        assertThat(volume.resolve("store")).doesNotExist();
-        assertThat(volume.resolve("store.loading")).doesNotExist();
+        assertThat(volume).isDirectoryNotContaining("glob:**/store*");
     }
 
     @Test
@@ -126,8 +128,7 @@ class RedisImportTest {
         Files.copy(SNAPSHOT.resolveSibling("redis-7.0.rdb"), file, REPLACE_EXISTING);
         assertThatThrownBy(this::start).as("without scripts").hasMessageContaining("functions");
 
-        assertThat(volume.resolve("store")).doesNotExist();
-        assertThat(volume.resolve("store.loading")).doesNotExist();
+        assertThat(volume).isDirectoryNotContaining("glob:**/store*");
     }
 
     @Test
@@ -137,9 +138,37 @@ class RedisImportTest {
 
         assertThatThrownBy(this::start).isInstanceOf(Interruption.class);
 
-        assertThat(volume.resolve("store.loading")).doesNotExist();
+        assertThat(volume.toFile().list()).containsExactly("dump.rdb");
         streams.resume();
         assertThat(start()).isTrue();
+    }
+
+    @Test
+    void start_thatFailsWithAnOpenStore_removesItOnlyIfItIsNewAndWithoutWrites()
+            throws IOException {
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        serving = (_, _) -> {};
+        assertThat(start()).isTrue();
+        assertThat(volume.toFile().list()).containsExactly("dump.rdb");
+
+        serving = (_, db) -> db.put(new byte[] {1}, new byte[] {2});
+        assertThat(start()).isTrue();
+        serving = (_, _) -> {};
+        assertThat(start()).isFalse();
+
+        assertThat(existing("list")).containsExactly("list");
+    }
+
+    @Test
+    void failedLoad_keepsTheReceiptOfAStoreThatWasMovedAway() throws IOException {
+        Path file = Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        assertThat(start()).isTrue();
+        Files.move(volume.resolve("store"), volume.resolve("old"));
+        Files.writeString(file, "RED");
+        assertThatThrownBy(this::start).hasMessageContaining("cannot read");
+        Files.move(volume.resolve("old"), volume.resolve("store"));
+
+        assertThatThrownBy(this::start).hasMessageContaining("Redis has written");
     }
 
     /** Returns whether this start has loaded files. */
@@ -149,14 +178,18 @@ class RedisImportTest {
         var command = new CommandLine(ServeCommand.class);
         command.parseArgs();
         Configuration configuration = Configuration.apply(command, null, all, Map.of(), streams);
-        var redis =
-                new RedisImport(
-                        volume.resolve("store"), Objects.requireNonNull(configuration.redis()));
-        List<Path> files = redis.filesToLoad();
-        if (!files.isEmpty()) {
-            redis.load(files, ServerOptions.builder(), streams);
+        try (var start = new FirstStart(volume.resolve("store"))) {
+            var redis = new RedisImport(start, Objects.requireNonNull(configuration.redis()));
+            List<Path> files = redis.filesToLoad();
+            if (!files.isEmpty()) {
+                redis.load(files, ServerOptions.builder(), streams);
+            }
+            try (LogKV db = LogKV.open(start.store());
+                    var _ = start.watch(db)) {
+                serving.accept(start, db);
+            }
+            return !files.isEmpty();
         }
-        return !files.isEmpty();
     }
 
     private List<String> existing(String... keys) {

@@ -1,6 +1,7 @@
 package dev.logkv.cli.serve;
 
 import static dev.logkv.build.Needs.Capability.LUA;
+import static dev.logkv.build.Needs.Capability.PROC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Compression;
@@ -163,8 +164,30 @@ class ServeTest {
             assertThat(process.waitFor()).isZero();
         }
 
-        assertThat(temp.resolve("store")).doesNotExist();
-        assertThat(temp.resolve("store.loading")).doesNotExist();
+        assertThat(temp.toFile().list()).containsExactly("appendonly.aof");
+    }
+
+    @Test
+    @Needs(LUA)
+    void firstStart_thatFailsWithAnOpenStore_leavesNoFile() throws Exception {
+        start("--as-redis-server", "--port", Ports.free(), "--dir", temp, "--unixsocket no/r.sock");
+
+        assertThat(log.lines().toList()).anyMatch(line -> line.contains("r.sock"));
+        assertThat(process.waitFor()).isNotZero();
+        assertThat(temp).isEmptyDirectory();
+    }
+
+    @Test
+    @Needs({LUA, PROC})
+    void asRedisServer_hidesItsArgumentsFromTheProcessList() throws Exception {
+        int port = Ports.free();
+        start("--as-redis-server", "--port", port, "--dir", temp, "--requirepass", "hunter2");
+        logUntilReady();
+
+        assertThat(Files.readString(Path.of("/proc/" + process.pid() + "/cmdline")))
+                .contains("--as-redis-server")
+                .doesNotContain("hunter2");
+        assertThat(exchange(port, "AUTH hunter2\r\n")).isEqualTo("+OK\r\n");
     }
 
     @Test

@@ -1,0 +1,129 @@
+package dev.logkv.cli.serve;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.LogKV;
+import dev.logkv.Snapshot;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.Directories;
+import dev.logkv.cli.command.DiskStores;
+import dev.logkv.engine.tool.EngineTools;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that a server's first start adds to the directory of a Redis: the store, the scratch
+ * directory of its load, and the receipt. Closing removes them unless the start has succeeded,
+ * because the image of Redis 8 does not repair the permissions of a directory with unknown files.
+ *
+ * <p>Nothing is removed unless {@link #begin} was called. A lock on the receipt excludes other
+ * first starts.
+ */
+final class FirstStart implements Closeable {
+    private final Path store;
+
+    /** The locked receipt; null before {@link #begin}. */
+    private @Nullable FileChannel lock;
+
+    private boolean createsDirectory;
+    private boolean hasWrittenReceipt;
+    private boolean hasLoaded;
+    private boolean hasSucceeded;
+    private boolean discardsStore;
+
+    FirstStart(Path store) {
+        this.store = store.toAbsolutePath().normalize();
+    }
+
+    Path store() {
+        return store;
+    }
+
+    /** Returns the file that identifies Redis's files as they were when the store was created. */
+    Path receipt() {
+        return Path.of(store + ".from-redis");
+    }
+
+    Path scratch() {
+        return Path.of(store + ".loading");
+    }
+
+    /** Locks the receipt, and deletes the scratch directory of a server that was killed. */
+    void begin() throws IOException {
+        Files.createDirectories(store.resolveSibling(""));
+        FileChannel channel = FileChannel.open(receipt(), CREATE, WRITE);
+        // The lock's previous holder may have deleted the receipt, or created the store.
+        if (channel.tryLock() == null || !Files.exists(receipt()) || DiskStores.holdsStore(store)) {
+            channel.close();
+            throw CommandFailure.unusable("another server is creating the store " + store);
+        }
+        lock = channel;
+        createsDirectory = Files.notExists(store, LinkOption.NOFOLLOW_LINKS);
+        Directories.deleteTree(scratch());
+    }
+
+    void writeReceipt(List<String> identities) throws IOException {
+        FileChannel channel = requireNonNull(lock).truncate(0);
+        hasWrittenReceipt = true;
+        for (String identity : identities) {
+            channel.write(UTF_8.encode(identity + "\n"));
+        }
+        channel.force(true);
+    }
+
+    /** Renames the scratch directory, which holds a complete load, to the store. */
+    void installScratch() throws IOException {
+        Files.move(scratch(), store, ATOMIC_MOVE);
+        Directories.sync(store.resolveSibling(""));
+        hasLoaded = true;
+    }
+
+    /**
+     * Watches the open store for writes, since a client may write just before the start fails. Only
+     * a store without writes is removed. Close the result after the server, and before the store.
+     */
+    Closeable watch(LogKV db) {
+        long initial = hasLoaded ? sequence(db) : 0;
+        return () -> discardsStore = createsDirectory && !hasSucceeded && sequence(db) == initial;
+    }
+
+    private static long sequence(LogKV db) {
+        try (Snapshot snapshot = db.snapshot()) {
+            return snapshot.sequence();
+        }
+    }
+
+    /** Keeps the store, whatever happens later. */
+    void succeed() {
+        hasSucceeded = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (lock == null) {
+            return;
+        }
+        try (FileChannel channel = lock) {
+            // An older receipt belongs to a store that the user has moved away, and may move back.
+            boolean ownsReceipt = hasWrittenReceipt || channel.size() == 0;
+            if (discardsStore && EngineTools.writerOf(store) == null) {
+                Files.move(store, scratch(), ATOMIC_MOVE); // a kill must not leave half a store
+                Directories.sync(store.resolveSibling(""));
+            }
+            Directories.deleteTree(scratch());
+            if (ownsReceipt && !DiskStores.holdsStore(store)) {
+                Files.deleteIfExists(receipt());
+            }
+        }
+    }
+}
