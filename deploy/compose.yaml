@@ -1,4 +1,4 @@
-# One server, on this machine's loopback address. In the unpacked archive that has a runtime:
+# One server, on this machine's loopback address. In a clone or an unpacked archive:
 #     LOGKV_PASSWORD=... docker compose -f deploy/compose.yaml up -d
 name: logkv
 

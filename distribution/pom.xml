@@ -220,7 +220,7 @@
                                 <configuration>
                                     <executable>sh</executable>
                                     <arguments>
-                                        <argument>src/link-runtime.sh</argument>
+                                        <argument>${maven.multiModuleProjectDirectory}/deploy/image/link-runtime.sh</argument>
                                         <argument>${java.home}</argument>
                                         <argument>${project.build.directory}/runtime</argument>
                                     </arguments>

@@ -1,15 +1,21 @@
 """Builds what the suites test, and unpacks it into the current directory.
 
-With REUSE=1, an existing archive is not built again. The image is cached in target/deploy,
-and its Debian beside the programs of ./dev install.
+With REUSE=1, an existing archive is not built again. Debian and the image's layers are cached beside the
+programs of ./dev install.
 """
+import contextlib
+import fcntl
 import os
 import shutil
+import zlib
 from pathlib import Path
 
-from suite import CHECKOUT, run
+import podman
+from suite import CHECKOUT, attempt, run
 
-CACHE = CHECKOUT / "target/deploy"
+CACHE = Path(os.environ.get("TEST_TOOLS", CHECKOUT / "target/deploy"))
+IMAGE_RELEASE = "trixie"
+BASE = f"localhost/{IMAGE_RELEASE}"
 
 
 def archive():
@@ -22,37 +28,49 @@ def archive():
     return next(directory.glob(pattern))
 
 
-def debian():
+def debian(release="bookworm"):
     """Returns a tar file of a minimal Debian, which has no Java."""
-    file = Path(os.environ.get("TEST_TOOLS", CACHE), "debian.tar")
+    file = CACHE / f"{release}.tar"
     if not file.exists():
         print("installing a minimal Debian")
-        run("debootstrap", "--variant=minbase", "bookworm", "debian")
+        run("debootstrap", "--variant=minbase", release, "debian")
+        authorities = Path("/usr/local/share/ca-certificates")  # for downloads through this machine's proxy
+        if authorities.is_dir():
+            shutil.copytree(authorities, f"debian{authorities}", dirs_exist_ok=True)
         pack("debian", file)
         shutil.rmtree("debian")
     return file
 
 
-def image():
-    """Builds the Dockerfile on that Debian, and leaves its files in root/ and its settings in image.json."""
-    source = archive()
-    files = CACHE / "image.tar"
-    if not files.exists() or files.stat().st_mtime < source.stat().st_mtime:
+@contextlib.contextmanager
+def built_image():
+    """Builds localhost/logkv from the clone on such a Debian. Within the context, no other suite replaces it."""
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(CACHE / "images.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        podman.configure(CACHE / "images", Path(f"/run/logkv-images-{zlib.crc32(bytes(CACHE))}"))
+        if attempt("podman", "image", "exists", BASE).returncode != 0:
+            run("podman", "import", debian(IMAGE_RELEASE), BASE)
         print("building the image")
-        CACHE.mkdir(parents=True, exist_ok=True)
-        unpack(source, "context", "--strip-components=1")
-        storage = Path("buildah").resolve()
-        buildah = ["buildah", "--storage-driver=vfs", f"--root={storage}/root", f"--runroot={storage}/run"]
-        base = run(*buildah, "from", "scratch")
-        run(*buildah, "add", base, debian(), "/")
-        run(*buildah, "commit", "--rm", base, "localhost/base")
-        run(*buildah, "build", "--isolation=chroot", "--pull-never", "--format=docker", "--tag=localhost/logkv",
-            "--build-arg=BASE=localhost/base", "--file=context/deploy/image/Dockerfile", "context")
-        (CACHE / "image.json").write_text(run(*buildah, "inspect", "--type=image", "localhost/logkv"))
-        pack(run(*buildah, "mount", run(*buildah, "from", "--pull-never", "localhost/logkv")), files)
-        shutil.rmtree(storage)
-    unpack(files, "root")
-    shutil.copy(CACHE / "image.json", ".")
+        build(CHECKOUT, "from-clone", "--target=build")  # a stage with a name is not pruned
+        build(CHECKOUT, "logkv")
+        yield
+        run("podman", "image", "prune", "--force")
+
+
+def build(context, name, *options):
+    """Runs the Dockerfile, with Maven's downloads cached."""
+    (CACHE / "images/maven").mkdir(exist_ok=True)
+    run("podman", "build", "--format=docker", "--network=host", "--pull-never", f"--volume={CACHE}/images/maven:/root/.m2",
+        f"--build-arg=BASE={BASE}", f"--tag=localhost/{name}", f"--file={context}/deploy/image/Dockerfile", *options, context)
+
+
+def image():
+    """Leaves the image's files in root/, and its variables in variables.json."""
+    with built_image():
+        Path("variables.json").write_text(run("podman", "inspect", "--format={{json .Config.Env}}", "localhost/logkv"))
+        run("cp", "-a", run("podman", "image", "mount", "localhost/logkv"), "root")
+        run("podman", "image", "unmount", "localhost/logkv")
 
 
 def unpack(file, directory, *options):

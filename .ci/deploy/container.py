@@ -1,8 +1,10 @@
-"""Runs commands in root/ with bubblewrap: as process 1, read-only, as a normal user and without capabilities."""
+"""Runs commands in root/ with bubblewrap: as process 1, read-only, as a normal user and without capabilities.
+
+This serves the archive, which has no image, and the stand-in for the kubelet.
+"""
 import contextlib
 import json
 import os
-import shlex
 import signal
 from pathlib import Path
 
@@ -27,27 +29,6 @@ class Container:
         return [*self.prefix, *command]
 
 
-class DockerLike:
-    """Unlike bubblewrap, it honors the set-user-ID bit, as Docker does unless a service drops its capabilities."""
-
-    def __init__(self, user, variables, mounts, is_read_only, has_capabilities):
-        uid, gid = user.split(":")
-        script = ["mount --bind root root", "mount -t proc proc root/proc", "mount --rbind /dev root/dev"]
-        for inside, outside in mounts.items():
-            make_mount_point(inside, outside)
-            script.append(shlex.join(["mount", "--bind", outside, f"root{inside}"]))
-        if is_read_only:
-            script.append("mount -o remount,bind,ro root")
-        capabilities = ",+chown,+dac_override,+fowner,+setuid,+setgid,+audit_write" if has_capabilities else ""
-        self.prefix = ["unshare", "--mount", "--pid", "--fork", "sh", "-ec", "\n".join([*script, 'exec "$@"']), "sh",
-                       "chroot", "root", "/usr/bin/setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups",
-                       f"--bounding-set=-all{capabilities}", "--inh-caps=-all",
-                       "/usr/bin/env", "-i", "--chdir=/data", *(f"{name}={value}" for name, value in variables.items())]
-
-    def __call__(self, *command):
-        return [*self.prefix, *command]
-
-
 def make_mount_point(inside, outside):
     point = Path(f"root{inside}")
     if Path(outside).is_dir():
@@ -57,12 +38,8 @@ def make_mount_point(inside, outside):
         point.touch()
 
 
-def image_settings():
-    return json.loads(Path("image.json").read_text())["Docker"]["config"]
-
-
 def image_variables():
-    return {"HOME": "/nonexistent"} | dict(entry.split("=", 1) for entry in image_settings()["Env"])
+    return {"HOME": "/nonexistent"} | dict(entry.split("=", 1) for entry in json.loads(Path("variables.json").read_text()))
 
 
 def shared_directory(name):

@@ -1,88 +1,93 @@
 #!/usr/bin/env python3
-"""Builds the image without a daemon, and runs it with its own settings and those of Compose files."""
+"""Builds the image from the clone, and runs it under Podman with its own settings and those of Compose files."""
 import json
 import os
-import signal
+import shutil
 from pathlib import Path
 
 import artifacts
+import podman
 import redis_services
-from container import Container, image_settings, image_variables, serve, shared_directory, stop
+import redis_trials
+from podman import launch, up
 from services import make_certificate, redis
 from suite import CHECKOUT, expect, main, refused, run
 
 PASSWORD = 'a "long" pass:wörd\\' * 4
+ONCE = ("podman", "run", "--rm", "--network=none")
 
 
 def prepare():
-    artifacts.image()
-    run("cp", "-a", "root/data", "data")  # as Docker fills a new volume
+    artifacts.unpack(artifacts.archive(), "archive", "--strip-components=1")
+    shutil.copytree(CHECKOUT / ".ci/deploy/redis-image", "redis-image")
+    shutil.copy(shutil.which("redis-server-8"), "redis-image/redis-server")
+    with artifacts.built_image():
+        artifacts.build("archive", "from-archive", "--target=build")
+        expect("logkv", run(*ONCE, "localhost/from-archive", "/opt/logkv/bin/logkv", "--version"))
+        run("podman", "save", "--output=logkv.tar", "localhost/logkv")
     make_certificate()
     redis_services.prepare()
 
 
-def commands(user=None, data="data", **variables):
-    """Returns the image's default command and its health check."""
-    image = image_settings()
-    container = Container(user or image["User"], image_variables() | variables,
-                          {"/data": data, "/tmp": shared_directory("tmp"), "/tls": "tls"})
-    return container(*image["Entrypoint"], *image["Cmd"]), container(*image["Healthcheck"]["Test"][1:])
+def engine_loads_the_image():
+    podman.start_engine()
+    run("podman", "load", "--input=logkv.tar")
+    run("podman", "build", "--format=docker", "--pull-never", "--tag=localhost/redis", "redis-image")
 
 
 def no_start_without_a_password():
-    command, health = commands()
-    refused("LOGKV_ALLOW_NO_PASSWORD", *command)
-    refused("connect", *health)
+    refused("LOGKV_ALLOW_NO_PASSWORD", *ONCE, "logkv")
+    refused("connect", *ONCE, "--entrypoint=logkv-health", "logkv")
 
 
-def servers_use_the_cache():
-    command, _ = commands(LOGKV_JAVA_OPTIONS="-Xlog:class+load")
-    expect("dev.logkv.cli.Main source: shared objects file", run(*command, "--help"))
+def runtime_has_the_cache_and_root_certificates():
+    expect("dev.logkv.cli.Main source: shared objects file",
+           run(*ONCE, "--env=LOGKV_JAVA_OPTIONS=-Xlog:class+load", "logkv", "redis-server", "--help"))
+    expect("amazonrootca1", run(*ONCE, "logkv", "env", "keytool", "-list", "-cacerts", "-storepass", "changeit"))
 
 
 def compose_service_as_a_normal_user():
-    config = ["docker-compose", "-f", CHECKOUT / "deploy/compose.yaml", "config", "--format=json"]
+    file = f"--file={CHECKOUT}/deploy/compose.yaml"
+    config = ["docker-compose", file, "config", "--format=json"]
     refused("choose a password", *config)
     service = json.loads(run(*config, env=os.environ | {"LOGKV_PASSWORD": PASSWORD}))["services"]["logkv"]
     assert Path(service["build"]["context"], service["build"]["dockerfile"]).is_file()
 
-    command, health = commands(**service["environment"])
-    server = serve("compose", *command)
-    assert run(*health) == "ok"
+    changes = {"image": "logkv", "ulimits": podman.LIMITS}
+    Path("changes.yaml").write_text(json.dumps({"services": {"logkv": changes}}))
+    server = up("logkv", file, f"--file={Path.cwd()}/changes.yaml", LOGKV_PASSWORD=PASSWORD).ready()
     expect("NOAUTH", redis("get", "btc"))
     assert redis("eval", "return redis.call('set', 'btc', '4411.99')", 0, password=PASSWORD) == "OK"
-    assert Path("data/store").stat().st_uid == 10001
-    stop(server, signal.SIGKILL)
+    assert run(*server("stat", "--format=%u", "/data/store")) == "10001"
+    run(*server("logkv", "stats", "/data/store"))
+    server.stop(seconds=0)
 
 
 def restart_with_a_password_file_and_mutual_tls():
     Path("tls/password").write_text(PASSWORD + "\n")
-    command, health = commands(LOGKV_PASSWORD_FILE="/tls/password", LOGKV_TLS_CERT="/tls/tls.crt",
-                               LOGKV_TLS_KEY="/tls/tls.key", LOGKV_TLS_CA="/tls/ca.crt")
-    server = serve("tls", *command)
-    run(*health)
+    server = launch("tls", "--volume=test_data:/data", "--volume=./tls:/tls", "--env=LOGKV_PASSWORD_FILE=/tls/password",
+                    "--env=LOGKV_TLS_CERT=/tls/tls.crt", "--env=LOGKV_TLS_KEY=/tls/tls.key",
+                    "--env=LOGKV_TLS_CA=/tls/ca.crt", "logkv").ready()
     assert redis("get", "btc", password=PASSWORD, tls=True) == "4411.99"
     Path("tls/password").write_text("wrong")
-    refused("401", *health)
-    assert stop(server) == 0
+    refused("401", *server("logkv-health", "ready"))
+    assert server.stop() == 0
 
 
 def any_user_id_and_ipv6():
-    run("cp", "-a", "root/data", "other")
-    command, health = commands("12345:54321", "other", LOGKV_PASSWORD=PASSWORD)
-    server = serve("other", *command)
-    run(*health)
+    server = launch("other", "--user=12345:54321", "--read-only", "--read-only-tmpfs=false",
+                    f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv").ready()
     expect("NOAUTH", run("redis-cli", "-h", "::1", "ping"))
-    assert Path("other/store").stat().st_uid == 12345
-    assert stop(server) == 0
+    assert redis("eval", "return 7", 0, password=PASSWORD) == "7"
+    assert run(*server("stat", "--format=%u", "/data/store")) == "12345"
+    assert server.stop() == 0
 
 
 def logkv_commands_keep_their_defaults():
-    entrypoint = commands(LOGKV_PASSWORD=PASSWORD)[0][:-1]
-    expect("logkv", run(*entrypoint, "--version"))
-    expect("# scripts: no", run(*entrypoint, "serve", "--check"))
+    expect("logkv", run(*ONCE, "logkv", "--version"))
+    expect("# scripts: no", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv", "serve", "--check"))
 
 
-main(prepare, no_start_without_a_password, servers_use_the_cache, compose_service_as_a_normal_user,
-     restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6, logkv_commands_keep_their_defaults,
-     *redis_services.STEPS)
+main(prepare, engine_loads_the_image, no_start_without_a_password, runtime_has_the_cache_and_root_certificates,
+     compose_service_as_a_normal_user, restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6,
+     logkv_commands_keep_their_defaults, *redis_services.STEPS, *redis_trials.STEPS)

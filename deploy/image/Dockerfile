@@ -1,6 +1,16 @@
-# Build this in the unpacked archive that has a runtime:
+# Build this in a clone or in an unpacked archive. It uses no feature of BuildKit.
 #     docker build -f deploy/image/Dockerfile -t logkv .
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
+
+# The runtime is linked from the base's own JDK, so it matches the image's processor and C library.
+FROM $BASE AS build
+RUN mkdir -p /usr/share/man/man1 \
+    && apt-get update \
+    && apt-get install -y --no-install-recommends ca-certificates curl openjdk-25-jdk-headless
+WORKDIR /source
+COPY . .
+RUN LANG=C.UTF-8 sh deploy/image/install.sh /opt/logkv
+
 FROM $BASE
 
 # Services name the user of Redis's and Valkey's images, and call their client in health checks.
@@ -8,30 +18,27 @@ RUN groupadd --gid 999 redis \
     && useradd --uid 999 --gid redis --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin redis \
     && useradd --uid 999 --non-unique --gid redis --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin valkey \
     && apt-get update \
-    && apt-get install -y --no-install-recommends curl opendoas redis-tools \
+    && apt-get install -y --no-install-recommends acl curl opendoas redis-tools \
     && rm -rf /var/lib/apt/lists/* /etc/redis /var/lib/redis /var/log/redis \
     && groupadd --gid 10001 logkv \
     && useradd --uid 10001 --gid logkv --no-log-init --home-dir /nonexistent --shell /usr/sbin/nologin logkv \
     && install -d -o logkv -g logkv -m 1777 /data \
-    && echo 'permit nopass nolog logkv as root cmd /usr/local/sbin/logkv-take-volume args' >/etc/doas.conf \
+    && echo 'permit nopass nolog logkv as root cmd /opt/logkv/image/share-volume.sh args' >/etc/doas.conf \
     && ln -s /opt/logkv/bin/logkv /usr/local/bin/logkv \
+    && ln -s /opt/logkv/image/health.sh /usr/local/bin/logkv-health \
+    && ln -s /opt/logkv/image/entrypoint.sh /usr/local/bin/docker-entrypoint.sh \
+    && ln -s /opt/logkv/image/redis-server.sh /usr/local/bin/redis-server \
     && ln -s redis-server /usr/local/bin/valkey-server \
     && ln -s /usr/bin/redis-cli /usr/local/bin/redis-cli \
     && ln -s /usr/bin/redis-cli /usr/local/bin/valkey-cli
 
-COPY runtime /opt/logkv/runtime
-COPY lib /opt/logkv/lib
-COPY launcher /opt/logkv/launcher
-COPY bin /opt/logkv/bin
-COPY LICENSE copyright /opt/logkv/
-COPY --chmod=755 deploy/image/health.sh /usr/local/bin/logkv-health
-COPY --chmod=755 deploy/image/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
-COPY --chmod=755 deploy/image/redis-server.sh /usr/local/bin/redis-server
-COPY --chmod=755 deploy/image/take-volume.sh /usr/local/sbin/logkv-take-volume
+COPY --from=build /opt/logkv /opt/logkv
 
 # With a very large heap, the servers' AOT cache would have a layout of objects that smaller heaps do not use.
 # Root needs no caches of its own.
-RUN XDG_CACHE_HOME=/dev/null LOGKV_JAVA_OPTIONS=-Xmx512m logkv serve --make-cache
+RUN XDG_CACHE_HOME=/dev/null LOGKV_JAVA_OPTIONS=-Xmx512m logkv serve --make-cache \
+    && ln -sf /opt/logkv/image/sh.sh /bin/sh \
+    && ln -s sh /bin/ash
 
 LABEL org.opencontainers.image.title=LogKV \
     org.opencontainers.image.description="A persistent key-value store for Redis clients"

@@ -19,13 +19,37 @@ if [ "${LOGKV_DIR:-}" = /data/store ] && [ ! -e /data/store ] && [ "$PWD" != / ]
     export LOGKV_DIR="$PWD/store"
 fi
 
-# A volume of Redis belongs to Redis's user, and a new bind mount to root.
-if [ ! -w /data/store ] && { [ -e /data/store ] || [ ! -w /data ] ||
-    [ -n "$(find /data -maxdepth 2 ! -readable \( -name '*.rdb' -o -name 'appendonly*' \) 2>/dev/null)" ]; }; then
-    doas -n /usr/local/sbin/logkv-take-volume 2>/dev/null ||
-        echo "logkv: warning: user $(id -u) cannot take ownership of /data from user $(stat -c %u /data)." \
-            "Run the container as that user, or change the owner of the volume's files" >&2
+# Redis's image runs a shell command as root, so its secret may be unreadable here. The password is then empty.
+secret=$(find -L /run/secrets -maxdepth 1 -type f ! -readable -print -quit 2>/dev/null) || :
+if [ -n "$secret" ]; then
+    problem="user $(id -u) cannot read $secret. Make that file readable, or run the container as user $(stat -Lc %u "$secret")"
+    case "$*  " in *'--requirepass  '* | *'--requirepass --'*)
+        echo "logkv: the password is empty, and $problem" >&2
+        exit 2
+        ;;
+    esac
+    echo "logkv: warning: $problem" >&2
 fi
+
+# A volume of Redis belongs to Redis's user, and a new bind mount to root.
+lacks_access() {
+    { [ ! -e /data/store ] && [ ! -w /data ]; } || [ -n "$(find /data -maxdepth 2 -regextype egrep \
+        -regex '/data/store(\.loading|\.from-redis)?' ! -writable -o \
+        -regex '/data(/appendonlydir(/.*)?|/[^/]*\.(rdb|aof|acl|conf))?' ! -readable 2>/dev/null)" ]
+}
+if lacks_access; then
+    doas -n /opt/logkv/image/share-volume.sh 2>/dev/null || :
+    ! lacks_access ||
+        echo "logkv: warning: user $(id -u) cannot get access to the files in /data, which belongs to user $(stat -c %u /data)." \
+            "Run the container as the owner of these files" >&2
+fi
+
+# Lists the mounted directories that have files of Redis, or that only Redis's user may list. The server warns
+# of them if its store has begun empty. A slow network mount must not delay the start.
+_LOGKV_REDIS_DIRECTORIES=$(findmnt --list --noheadings --output TARGET | grep -Ev '^/((proc|sys|dev)(/.*)?)?$' | tr '\n' '\0' |
+    timeout 5 stdbuf -oL find -files0-from - -maxdepth 2 -xdev \( -name '*.rdb' -o -name '*.aof' -o -name appendonlydir \) \
+        -printf '%h\n' -prune -o -type d -user redis ! -readable -print 2>/dev/null | sort -u)
+export _LOGKV_REDIS_DIRECTORIES
 
 # Lua's library is unpacked into the temporary directory, which may be read-only or noexec.
 if ! probe=$(mktemp -p /tmp 2>/dev/null) || ! chmod +x "$probe" || [ ! -x "$probe" ]; then

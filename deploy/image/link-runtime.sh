@@ -1,5 +1,5 @@
 #!/bin/sh
-# Links the archive's Java runtime from the JDK $1 into the directory $2.
+# Links the Java runtime of the image or of the archive from the JDK $1 into the directory $2.
 set -eu
 jdk=$1
 runtime=$2
@@ -14,7 +14,8 @@ modules=$modules,jdk.management.jfr
 
 rm -rf "$runtime"
 # Line numbers stay, for stack traces. Uncompressed classes load faster, and make a smaller tar.gz.
-"$jdk/bin/jlink" --add-modules "$modules" --no-header-files --no-man-pages --output "$runtime"
+# Debian's JDK would add 700 MB of native debug symbols.
+"$jdk/bin/jlink" --add-modules "$modules" --no-header-files --no-man-pages --exclude-files='**.debuginfo' --output "$runtime"
 # Shared classes shorten every start. jlink's own option would add variants that are rarely used.
 "$runtime/bin/java" -Xshare:dump -Xmx128m -XX:+UseG1GC >/dev/null
 
