@@ -47,7 +47,7 @@ final class WarmUp implements AutoCloseable {
      */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
-    private static final Duration REQUESTS_TIME_MAX = Duration.ofMillis(2700);
+    static final Duration REQUESTS_TIME_MAX = Duration.ofMillis(2700);
 
     /** How long the start of a node waits for its warm-up, which usually takes three seconds. */
     private static final Duration START_WAIT_MAX = Duration.ofSeconds(10);
@@ -156,7 +156,7 @@ final class WarmUp implements AutoCloseable {
     private String attempt(Consumer<Path> rehearsal, BooleanSupplier isNeedless) {
         long startNanos = System.nanoTime();
         try {
-            long requests = runInScratchDirectory(rehearsal, isNeedless);
+            long requests = runInScratchDirectory(rehearsal, REQUESTS_TIME_MAX, isNeedless);
             return String.format(
                     Locale.ROOT,
                     "warmed up with %,d requests on a scratch store in %.1f s",
@@ -167,10 +167,16 @@ final class WarmUp implements AutoCloseable {
         }
     }
 
-    /** Returns the number of requests. */
-    long runInScratchDirectory(Consumer<Path> rehearsal, BooleanSupplier isNeedless)
+    /**
+     * Runs the requests and the rehearsal, and returns the number of requests.
+     *
+     * @param timeMax limits the requests, including the start of their server
+     * @param isNeedless is asked before each round of requests, and ends them by returning true
+     */
+    long runInScratchDirectory(
+            Consumer<Path> rehearsal, Duration timeMax, BooleanSupplier isNeedless)
             throws IOException {
-        long endNanos = System.nanoTime() + REQUESTS_TIME_MAX.toNanos();
+        long endNanos = System.nanoTime() + timeMax.toNanos();
         try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
             var unused = new CompletableFuture<Boolean>();
             scratch.beforeDeleting(
