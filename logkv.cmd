@@ -26,8 +26,16 @@ set "status=%errorlevel%"
 popd
 if not "%status%"=="0" exit /b 1
 
-rem The script 'logkv' gives the reasons for these options.
 :run
+rem The arguments go to the class WindowsArguments in variables, because java.exe would change some of them.
+rem The value "cut" remains if an operator among the arguments prevents the next assignment.
+setlocal EnableDelayedExpansion
+set "_LOGKV_CMD_LINE=!CMDCMDLINE!"
+setlocal DisableDelayedExpansion
+set "_LOGKV_ARGUMENTS=cut"
+set _LOGKV_ARGUMENTS=%* #end
+
+rem The script 'logkv' gives the reasons for these options.
 "%java%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xlog:disable ^
  -Dorg.jline.terminal.provider=ffm -Djdk.tls.rejectClientInitiatedRenegotiation=true ^
  -Dhttp.maxConnections=16 -Djdk.http.auth.tunneling.disabledSchemes= ^
@@ -36,7 +44,7 @@ rem The script 'logkv' gives the reasons for these options.
  -Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false ^
  -Dorg.apache.ratis.thirdparty.io.netty.transport.noNative=true ^
  -Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true ^
- %LOGKV_JAVA_OPTIONS% -cp "%jars%\*" dev.logkv.cli.Main %*
+ %LOGKV_JAVA_OPTIONS% -cp "%jars%\*" dev.logkv.cli.Main
 exit /b %errorlevel%
 
 rem The option prints a line such as "openjdk 25.0.1+8", and starts no JVM.

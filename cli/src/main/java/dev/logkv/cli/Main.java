@@ -1,11 +1,13 @@
 package dev.logkv.cli;
 
 import dev.logkv.Options;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.console.Streams;
+import java.io.File;
 import java.util.Locale;
 
 /**
@@ -23,6 +25,14 @@ public final class Main {
         System.setErr(streams.err()); // so that output of the JDK and of loggers is UTF-8 too
         for (String warning : EnvironmentCheck.warnings(System.getenv())) {
             streams.say(warning);
+        }
+        if (File.separatorChar == '\\' || System.getenv(WindowsArguments.ARGUMENTS) != null) {
+            try {
+                args = WindowsArguments.restore(args, System.getenv());
+            } catch (CommandFailure e) {
+                streams.say(String.valueOf(e.getMessage()));
+                System.exit(e.exitCode());
+            }
         }
         EarlyCollection.start();
         int exitCode = run(args, streams);
