@@ -24,9 +24,9 @@ fi
 
 # Builds the startup caches on the second run, so that a single run, as in a container, does not wait a few
 # seconds for them. They are specific to one JVM and are rebuilt when it changes. A failure is not retried.
-# Commands that need the server's jars do not use them.
+# Commands that need the server's jars do not use them. They are not built while memory is scarce.
 prepare() {
-    [ -n "$state" ] && [ -n "$found_for" ] && [ -z "$needs" ] || return 0
+    [ -n "$state" ] && [ -n "$found_for" ] && [ -z "$needs$heap" ] || return 0
     jvm=
     while [ -z "$jvm" ] && IFS= read -r line; do
         case $line in

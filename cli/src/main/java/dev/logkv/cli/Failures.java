@@ -115,7 +115,8 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                     said(
                             "not enough memory: "
                                     + memory.getMessage()
-                                    + "; give the JVM more memory, for example with JAVA_TOOL_OPTIONS=-Xmx8g",
+                                    + "; give the JVM more memory, for example with JAVA_TOOL_OPTIONS=-Xmx8g"
+                                    + "; if the command shares a server's container, run it in a container of its own",
                             ExitCodes.UNUSABLE);
             default ->
                     said(

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the installed launcher script with a fake JVM that records its arguments. */
@@ -39,7 +40,12 @@ class InstalledLauncherTest {
         Path lib = Files.createDirectories(installation.resolve("lib"));
         Files.createFile(lib.resolve("logkv-1.0.jar"));
         Files.createFile(lib.resolve("logkv-server-1.0.jar"));
-        Files.copy(root.resolve("logkv"), launcher);
+        // The kernel's files are replaced with files in the working directory.
+        Files.writeString(
+                launcher,
+                Files.readString(root.resolve("logkv"))
+                        .replace("/proc/self/", "./")
+                        .replace("/sys/fs/cgroup", "./groups"));
         Files.copy(root.resolve(".mvn/find-jdk25.sh"), parts.resolve("find-jdk25.sh"));
         Files.copy(root.resolve(".mvn/utf8-locale.sh"), parts.resolve("utf8-locale.sh"));
         String layout = Files.readString(root.resolve("distribution/src/launcher/installation.sh"));
@@ -192,6 +198,62 @@ class InstalledLauncherTest {
         assertThat(Files.readString(temp.resolve("out")))
                 .contains("25 or newer")
                 .contains("apt-get install");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0::/, .", "0::/a/b, a", "4:memory:/a, memory/a", "4:memory:/docker/id, memory"})
+    void command_besideAServer_getsWhatIsLeft_andIsKilledFirst(String membership, String group)
+            throws Exception {
+        limitMemory(membership, group, 256, 128);
+
+        assertThat(run(launcher, "serve")).noneMatch(option -> option.startsWith("-Xmx"));
+        assertThat(temp.resolve("oom_score_adj")).doesNotExist();
+
+        for (String command : List.of("migrate", "export", "backup")) {
+            assertThat(run(launcher, command)).contains("-Xmx40m", "-XX:TieredStopAtLevel=1");
+        }
+        assertThat(temp.resolve("oom_score_adj")).hasContent("1000");
+        assertThat(files(home)).as("no caches are built").containsExactly("launcher.found");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, 2", "256, 2", "4096, 1500"})
+    void command_aloneOrWithEnoughMemory_keepsItsOptions(long limit, long used) throws Exception {
+        List<String> unlimited = run(launcher, "migrate");
+        limitMemory("0::/", ".", limit, used);
+        assertThat(run(launcher, "migrate")).isEqualTo(unlimited);
+
+        Files.writeString(temp.resolve("groups/memory.max"), "max\n");
+        assertThat(run(launcher, "migrate")).isEqualTo(unlimited);
+    }
+
+    @Test
+    void command_thatCannotFit_isRefused_unlessItIsShortOrHasAHeapSize() throws Exception {
+        limitMemory("0::/", ".", 256, 200);
+
+        assertThat(start(launcher, "migrate")).isEqualTo(4);
+        assertThat(temp.resolve("out")).content().contains("200 of", "a container of its own");
+        assertThat(run(launcher, "cluster")).contains("-Xmx16m");
+        userVariables = Map.of("JAVA_TOOL_OPTIONS", "-Xmx20m");
+        assertThat(run(launcher, "migrate")).noneMatch(option -> option.startsWith("-Xmx"));
+    }
+
+    /**
+     * Writes the files of a control group. Sizes are in MiB, and half of the use is shared memory.
+     */
+    private void limitMemory(String membership, String group, long limit, long used)
+            throws IOException {
+        boolean isV2 = membership.startsWith("0::");
+        Path directory = Files.createDirectories(temp.resolve("groups/" + group).normalize());
+        Files.writeString(temp.resolve("cgroup"), membership + (isV2 ? "\n" : "\n0::/\n"));
+        Files.writeString(
+                directory.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"),
+                (limit << 20) + "\n");
+        String counters =
+                isV2 ? "anon file shmem anon_thp" : "cache rss shmem total_rss total_shmem";
+        Files.write(
+                directory.resolve("memory.stat"),
+                Stream.of(counters.split(" ")).map(name -> name + " " + (used << 19)).toList());
     }
 
     /**

@@ -8,14 +8,17 @@ final class ElementLimit {
     /** The limit for a page of one element. Verification holds it twice. */
     static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
 
+    static final String REMEDY =
+            "raise -Xmx in LOGKV_JAVA_OPTIONS, or if the command shares a server's container, run it in a container of its own";
+
     private ElementLimit() {}
 
     /** Fails for an element that is too large to be held in memory. */
     static void check(long bytes) {
         if (bytes > BYTES_MAX) {
             throw CommandFailure.unusable(
-                    "the source has an element of %s, more than a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
-                            .formatted(Humanize.bytes(bytes)));
+                    "the source has an element of %s, more than a sixth of this command's heap; %s"
+                            .formatted(Humanize.bytes(bytes), REMEDY));
         }
     }
 }

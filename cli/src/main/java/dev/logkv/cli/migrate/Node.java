@@ -230,8 +230,8 @@ final class Node implements AutoCloseable {
 
     private static Refusal tooLarge() {
         return new Refusal(
-                "an element needs a reply of more than %s, a sixth of this command's heap; raise -Xmx in LOGKV_JAVA_OPTIONS"
-                        .formatted(Humanize.bytes(ElementLimit.BYTES_MAX)),
+                "an element needs a reply of more than %s, a sixth of this command's heap; %s"
+                        .formatted(Humanize.bytes(ElementLimit.BYTES_MAX), ElementLimit.REMEDY),
                 true);
     }
 
