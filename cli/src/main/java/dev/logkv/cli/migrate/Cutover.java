@@ -134,12 +134,12 @@ final class Cutover {
      * databases, so with a selection, they only decide whether its deletions may be a client's.
      */
     private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
-        SourceWrites writes = target.progress.retry(() -> new SourceWrites(source));
+        SourceWrites writes = target.progress.retry(() -> new SourceWrites(source, null));
         long before = replayer.changeCount(true);
         boolean wasIdle = verify(reconciler, replayer, false);
         Map<String, Long> calls = target.progress.retry(writes::since);
         if (target.databases.isAll()) {
-            target.report.addWrites(calls);
+            target.report.addWrites(calls, "");
             return wasIdle;
         }
         return wasIdle

@@ -80,6 +80,12 @@ public final class MigrateCommand implements Callable<Integer> {
     private boolean replace;
 
     @Option(
+            names = "--health-counter",
+            paramLabel = "KEY",
+            description = "Allow a health check's INCR of this key in database 0, on both sides.")
+    private @Nullable String healthCounter;
+
+    @Option(
             names = "--match",
             paramLabel = "PATTERN",
             description =
@@ -247,6 +253,9 @@ public final class MigrateCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "--match needs an idle server as the source, not a file or --follow");
         }
+        if (healthCounter != null && (follow || isFile())) {
+            throw CommandFailure.usage("--health-counter cannot be used with a file or --follow");
+        }
         if (follow && isFile()) {
             throw CommandFailure.usage("--follow needs a server as the source, not a file");
         }
@@ -266,9 +275,10 @@ public final class MigrateCommand implements Callable<Integer> {
             var options = new Cutover.Options(time, failoverDisabled, acceptedRefusals);
             new Follower(migration, from, request, options).run();
         } else if (pattern != null) {
-            new ScanCopy(migration, from).run(new Match(pattern, overwrite, compare));
+            new ScanCopy(migration, from, healthCounter)
+                    .run(new Match(pattern, overwrite, compare));
         } else {
-            new ScanCopy(migration, from).run();
+            new ScanCopy(migration, from, healthCounter).run();
         }
     }
 }

@@ -107,8 +107,8 @@ final class Report {
         }
     }
 
-    /** Reports the source's write commands, if it has run any. */
-    void addWrites(Map<String, Long> writes) {
+    /** Reports the source's write commands, if it has run any. The hint ends the message. */
+    void addWrites(Map<String, Long> writes, String hint) {
         if (!writes.isEmpty()) {
             String calls =
                     writes.entrySet().stream()
@@ -117,8 +117,8 @@ final class Report {
             add(
                     Kind.NOT_IDLE,
                     Subject.SOURCE,
-                    "it ran write commands meanwhile (%s); stop its writers, and repeat the command%s"
-                            .formatted(calls, isPartial ? "" : " with --replace"));
+                    "it ran write commands meanwhile (%s); stop its writers, and repeat the command%s%s"
+                            .formatted(calls, isPartial ? "" : " with --replace", hint));
         }
     }
 

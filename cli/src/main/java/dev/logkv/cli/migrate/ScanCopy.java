@@ -4,6 +4,7 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.server.client.Endpoint;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -11,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A migration from an idle server, whose keys are scanned: once to copy, and once to verify. With a
@@ -30,7 +33,11 @@ final class ScanCopy {
     private final SourceWrites writes;
     private final SourceLosses losses;
 
-    ScanCopy(Migration migration, Login login) {
+    /** The key of {@code --health-counter}, which is copied but not compared. */
+    private final byte @Nullable [] counter;
+
+    ScanCopy(Migration migration, Login login, @Nullable String healthCounter) {
+        counter = healthCounter == null ? null : healthCounter.getBytes(StandardCharsets.UTF_8);
         this.migration = migration;
         source = migration.openSource(login);
         target = migration.target;
@@ -40,7 +47,7 @@ final class ScanCopy {
         progress = migration.progress;
         report = migration.report;
         progress.measure(source::receivedBytes);
-        writes = new SourceWrites(source);
+        writes = new SourceWrites(source, counter);
         losses = new SourceLosses(from);
     }
 
@@ -50,10 +57,11 @@ final class ScanCopy {
         boolean hasBuckets = databases.isAll() && from.isLogKV();
         List<byte[]> buckets = hasBuckets ? from.buckets() : List.of();
         List<byte[]> replaced = hasBuckets ? to.buckets() : List.of();
+        // A new server with only its health counter is empty, and must not replace a full one.
+        boolean hasKeys = keyCount > (databases.includes(0) && writes.counterValue() > 0 ? 1 : 0);
         boolean isOccupied =
                 migration.checkContent(
-                        () -> keyCount == 0 && Migration.filledCount(source, buckets) == 0,
-                        replaced);
+                        () -> !hasKeys && Migration.filledCount(source, buckets) == 0, replaced);
         announce(keyCount, buckets.size());
         var link = new MasterLink(source, progress, report);
         Destination copy = migration.destination(source);
@@ -109,7 +117,9 @@ final class ScanCopy {
 
     private void checkSource(MasterLink link) {
         link.check(migration.timeout);
-        report.addWrites(progress.retry(writes::since));
+        Map<String, Long> calls = progress.retry(writes::since);
+        String hint = "; if a health check runs 'incr KEY', add --health-counter KEY";
+        report.addWrites(calls, counter == null && calls.containsKey("incr") ? hint : "");
         progress.retry(losses::since)
                 .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
     }
@@ -160,12 +170,13 @@ final class ScanCopy {
 
     /**
      * Returns the number of equal keys. Equal counts prove that the target has no other keys, but
-     * only if none can have expired. Otherwise the target is scanned too.
+     * only if none can have expired, and no health check can have added one. Otherwise the target
+     * is scanned too.
      */
     private long verify(Destination copy, int database) {
         ScannedKeys keys = keys(database);
         ToLongFunction<List<KeyState>> verifier =
-                batch -> KeyVerifier.verify(copy, database, batch).size();
+                batch -> KeyVerifier.verify(copy, database, withoutCounter(database, batch)).size();
         long equal = keys.forEach(null, verifier);
         long expiring =
                 progress.retry(
@@ -174,11 +185,12 @@ final class ScanCopy {
                                         + to.mortalCount(databases.inTarget(database)));
         long expected = progress.retry(from::keyCount);
         long actual = progress.retry(to::keyCount);
-        if (expected != actual || expiring > 0 || report.hasProblems()) {
+        long tolerance = expiring + (counter == null ? 0 : 1);
+        if (expected != actual || tolerance > 0 || report.hasProblems()) {
             new KeyScan(target, null, progress)
                     .run(names -> verifier.applyAsLong(keys.absentAmong(names)));
         }
-        if (Math.abs(expected - actual) > expiring + report.problemCount()) {
+        if (Math.abs(expected - actual) > tolerance + report.problemCount()) {
             report.add(
                     Kind.DIFFERS,
                     Subject.database(database),
@@ -186,6 +198,19 @@ final class ScanCopy {
                             .formatted(Humanize.count(expected), Humanize.count(actual)));
         }
         return equal;
+    }
+
+    /**
+     * Removes the health counter from a batch. It is in database 0 of each side. If another
+     * database is copied to database 0, a key of that name in the source is data, and stays in the
+     * batch.
+     */
+    private List<KeyState> withoutCounter(int database, List<KeyState> batch) {
+        Predicate<KeyState> isInDatabase0 =
+                key -> database == 0 || (key.value() == null && databases.inTarget(database) == 0);
+        return batch.stream()
+                .filter(key -> !(Arrays.equals(key.name(), counter) && isInDatabase0.test(key)))
+                .toList();
     }
 
     private long eachDatabase(IntToLongFunction work) {

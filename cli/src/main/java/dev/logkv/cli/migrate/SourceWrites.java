@@ -1,31 +1,44 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.client.Endpoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects writes to the source by the servers' counts of commands. Unlike a replication offset,
  * those are not changed by expiry.
+ *
+ * <p>The counts do not name keys, but a health check's {@code INCR} can still be told from an
+ * application's: if the health counter has grown by exactly the number of {@code INCR} calls, none
+ * of them was for another key. Any other command that raises the counter is itself reported.
  */
 final class SourceWrites {
 
     /** What a master sends to its replicas for an expired key. */
     static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
 
+    private static final int ATTEMPTS_MAX = 100;
+
+    /** A master's calls of each command, and the health counter's value at the same time. */
+    private record Counts(Map<String, Long> calls, long counter) {}
+
     private final Deployment source;
+    private final byte @Nullable [] counter;
     private final Inventory inventory;
 
     /** Whether it is a replica with deadlines, which counts its master's expiry as commands. */
     private final boolean countsExpiry;
 
-    private final Map<Endpoint, Map<String, Long>> before = new HashMap<>();
+    private final Map<Endpoint, Counts> before = new HashMap<>();
 
-    /** Takes the first counts. */
-    SourceWrites(Deployment source) {
+    /** Takes the first counts. {@code counter} is the key of {@code --health-counter}, if any. */
+    SourceWrites(Deployment source, byte @Nullable [] counter) {
+        this.counter = counter;
         this.source = source;
         inventory = new Inventory(source);
         countsExpiry =
@@ -33,31 +46,57 @@ final class SourceWrites {
                         && (!inventory.isListComplete()
                                 || inventory.databases().stream()
                                         .anyMatch(database -> inventory.mortalCount(database) > 0));
-        source.topology().masters().forEach(master -> before.put(master, inventory.calls(master)));
+        source.topology().masters().forEach(master -> before.put(master, counts(master)));
     }
 
     /** Returns how often each write command was called since. */
     SortedMap<String, Long> since() {
-
         SortedMap<String, Long> writes = new TreeMap<>();
         for (Endpoint master : source.topology().masters()) {
-            Map<String, Long> first = before.get(master);
+            Counts first = before.get(master);
             if (first == null) {
                 continue;
             }
-            inventory
-                    .calls(master)
-                    .forEach(
-                            (command, count) -> {
-                                long added = count - first.getOrDefault(command, 0L);
-                                if (added > 0
-                                        && !(countsExpiry && EXPIRY_COMMANDS.contains(command))
-                                        && isWrite(master, command)) {
-                                    writes.merge(command, added, Long::sum);
-                                }
-                            });
+            Counts last = counts(master);
+            for (Map.Entry<String, Long> calls : last.calls().entrySet()) {
+                String command = calls.getKey();
+                long added = calls.getValue() - first.calls().getOrDefault(command, 0L);
+                if (added > 0
+                        && !(command.equals("incr") && added == last.counter() - first.counter())
+                        && !(countsExpiry && EXPIRY_COMMANDS.contains(command))
+                        && isWrite(master, command)) {
+                    writes.merge(command, added, Long::sum);
+                }
+            }
         }
         return writes;
+    }
+
+    /** Reads a master's counts, and repeats that if the health counter has changed meanwhile. */
+    private Counts counts(Endpoint master) {
+        if (counter == null || !source.owner(counter).equals(master)) {
+            return new Counts(inventory.calls(master), 0);
+        }
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            long value = counterValue();
+            Map<String, Long> calls = inventory.calls(master);
+            if (value == counterValue()) {
+                return new Counts(calls, value);
+            }
+        }
+        throw CommandFailure.unusable("the key of --health-counter changes too often");
+    }
+
+    /**
+     * Returns the health counter's value, or 0 if there is none. Database 0 must be selected. A
+     * negative value is refused, because its expiry would look like increments.
+     */
+    long counterValue() {
+        Reply value = counter == null ? new Reply(null) : source.call(Request.of("GET", counter));
+        if (!value.isNull() && !value.text().matches("\\d{1,18}")) {
+            throw CommandFailure.usage("the key of --health-counter does not hold a count");
+        }
+        return value.isNull() ? 0 : value.number();
     }
 
     private boolean isWrite(Endpoint node, String command) {
