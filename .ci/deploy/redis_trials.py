@@ -87,7 +87,8 @@ def way_back_in_256_mib_with_a_health_check_that_writes() -> None:
     answers = run("redis-cli", stdin=questions)
 
     target = up_on_redis("redis-new")
-    copy = start("copy", *server("logkv", "migrate", "--replace", "redis://127.0.0.1", "redis://redis-new"))
+    copy = start("copy", *server("logkv", "migrate", "--replace", "--health-counter", "ping",
+                                 "redis://127.0.0.1:6379", "redis://redis-new:6379"))
     wait_for("the copy", lambda: not (server.is_healthy() and target.is_healthy()) or copy.poll() is not None)
     assert copy.poll() == 0, log("copy")
     expect("no differences", log("copy"))
