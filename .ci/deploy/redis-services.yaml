@@ -33,7 +33,9 @@ services:
     entrypoint: [/bin/sh, -e, -c]
     command:
       - |
-        if [ -z "$$OPEN" ]; then
+        if [ -n "$$OPEN" ]; then
+          exec redis-server
+        else
           echo 'maxclients 77' | redis-server - --requirepass hunter2
         fi
 

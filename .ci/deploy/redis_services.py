@@ -83,6 +83,8 @@ def shell_script_as_the_entry_point() -> None:
     result = attempt("podman", "run", "--rm", "--interactive", "--network=none", "logkv", "bash", "-c",
                      'read -r line; echo "$0 $1 $line"; exit 7; redis-server', "zero", "one", stdin="input\n")
     assert (result.returncode, result.stdout) == (7, "zero one input\n"), result
+    assert run("podman", "run", "--rm", "--interactive", "--network=none", "logkv", "sh", "-s", "x", "-c", "redis-server",
+               stdin='echo "$*"') == "x -c redis-server"
 
 
 def shell_command_that_cannot_read_its_secret() -> None:

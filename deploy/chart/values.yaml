@@ -7,7 +7,7 @@ image:
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
-  # The one for which you have built the image. Pods run only on such machines; "" allows any.
+  # The architecture for which you have built the image. Pods run only on such machines; "" allows any.
   architecture: amd64
 
 # Further arguments of 'logkv serve', such as [--scripts, --compression=lz4]. A cluster should have --no-replica-serve-stale-data.

@@ -29,6 +29,7 @@ if [ -n "$secret" ]; then
         ;;
     esac
     echo "logkv: warning: $problem" >&2
+    export _LOGKV_SECRET_PROBLEM="$problem"
 fi
 
 # A volume of Redis belongs to Redis's user, and a new bind mount to root.
@@ -44,11 +45,12 @@ if lacks_access; then
             "Run the container as the owner of these files" >&2
 fi
 
-# Lists the mounted directories that have files of Redis, or that only Redis's user may list. The server warns
+# Lists the mounted directories that have files of Redis, or are unreadable and look like Redis's. The server warns
 # of them if its store has begun empty. A slow network mount must not delay the start.
 _LOGKV_REDIS_DIRECTORIES=$(findmnt --list --noheadings --output TARGET | grep -Ev '^/((proc|sys|dev)(/.*)?)?$' | tr '\n' '\0' |
     timeout 5 stdbuf -oL find -files0-from - -maxdepth 2 -xdev \( -name '*.rdb' -o -name '*.aof' -o -name appendonlydir \) \
-        -printf '%h\n' -prune -o -type d -user redis ! -readable -print 2>/dev/null | sort -u)
+        -printf '%h\n' -prune -o -type d ! -readable \( -user redis -o -iname '*redis*' -o -iname '*valkey*' \) -print 2>/dev/null |
+    sort -u)
 export _LOGKV_REDIS_DIRECTORIES
 
 # Lua's library is unpacked into the temporary directory, which may be read-only or noexec.

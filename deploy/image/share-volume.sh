@@ -8,14 +8,12 @@ export PATH=/usr/bin
 find /data -xdev -regextype egrep -regex '/data/store(\.loading|\.from-redis)?(/.*)?' \
     -execdir chown --no-dereference logkv:logkv {} +
 
-# Grants the permissions $1 on those files of Redis that pass the tests in the other arguments. On a file system
-# without ACLs, it changes their group.
-grant() {
-    permissions=$1
-    shift
-    find /data -maxdepth 2 -xdev -regextype egrep -regex '/data(/appendonlydir(/.*)?|/[^/]*\.(rdb|aof|acl|conf))?' "$@" \
-        ! -user logkv ! -perm "-o=$permissions" ! -execdir setfacl --physical --modify "user:logkv:$permissions" {} \; \
-        -execdir chgrp --no-dereference logkv {} \; -execdir chmod --no-dereference "g+$permissions" {} \;
-}
-grant rwx -type d
-grant r -type f
+# Grants the permissions $0 on the file $1, or changes its group on a file system without ACLs. The file is used
+# through a descriptor, because the user could replace it with a link at any time.
+# shellcheck disable=SC2016
+grant='exec 3<"$1" && file=/proc/self/fd/3 && [ "$(readlink $file)" = "$1" ] || exit
+setfacl --modify "user:logkv:$0" $file || { chgrp logkv $file && chmod "g+$0" $file; }'
+
+# redis-server.sh checks the same names.
+find /data -maxdepth 2 -xdev -regextype egrep -regex '/data(/appendonlydir(/.*)?|/[^/]*\.(rdb|aof|acl|conf))?' ! -user logkv \
+    \( -type d ! -perm -o=rwx -exec dash -c "$grant" rwx {} \; -o -type f ! -perm -o=r -exec dash -c "$grant" r {} \; \)

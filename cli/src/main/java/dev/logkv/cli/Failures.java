@@ -116,7 +116,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                             "not enough memory: "
                                     + memory.getMessage()
                                     + "; give the JVM more memory, for example with JAVA_TOOL_OPTIONS=-Xmx8g"
-                                    + "; if the command shares a server's container, run it in a container of its own",
+                                    + ", but not in a server's container: run it in a container of its own",
                             ExitCodes.UNUSABLE);
             default ->
                     said(

@@ -228,10 +228,10 @@ class InstalledLauncherTest {
     }
 
     @Test
-    void command_thatCannotFit_isRefused_unlessItIsShortOrHasAHeapSize() throws Exception {
+    void command_thatMayNotFit_warns_andKeepsTheUsersHeapSize() throws Exception {
         limitMemory("0::/", ".", 256, 200);
 
-        assertThat(start(launcher, "migrate")).isEqualTo(4);
+        assertThat(start(launcher, "migrate")).isZero();
         assertThat(temp.resolve("out")).content().contains("200 of", "a container of its own");
         assertThat(run(launcher, "cluster")).contains("-Xmx16m");
         userVariables = Map.of("JAVA_TOOL_OPTIONS", "-Xmx20m");

@@ -44,7 +44,7 @@ final class RedisConf {
         var conf = new RedisConf(streams);
         int next = 0;
         if (!arguments.isEmpty() && !arguments.getFirst().startsWith("--")) {
-            conf.addFile(arguments.get(next++));
+            conf.addFile(arguments.get(next++), false);
         }
         while (next < arguments.size()) {
             String origin = "argument " + (next + 1) + " of redis-server";
@@ -75,17 +75,11 @@ final class RedisConf {
         return directory;
     }
 
-    private void addFile(String name) throws IOException {
+    private void addFile(String name, boolean isIncluded) throws IOException {
         if (++includes > INCLUDES_MAX) {
             throw CommandFailure.usage("too many files are included; does one include itself?");
         }
-        boolean isPattern = Glob.isPattern(name) && !new File(name).exists();
-        List<Path> paths =
-                isPattern ? Glob.expand(directory, name) : List.of(directory.resolve(name));
-        if (paths.isEmpty()) {
-            streams.say("no file matches " + name); // Redis continues too
-        }
-        for (Path path : paths) {
+        for (Path path : filesOf(name, isIncluded)) {
             var file = new InputFile(path);
             List<String> lines = ConfigFile.text(file, streams).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
@@ -97,6 +91,25 @@ final class RedisConf {
         }
     }
 
+    /** Returns the files that a name or a pattern stands for. */
+    private List<Path> filesOf(String name, boolean isIncluded) throws IOException {
+        if (!Glob.isPattern(name) || (new File(name).isAbsolute() && new File(name).exists())) {
+            return List.of(directory.resolve(name));
+        }
+        List<Path> files = Glob.expand(directory, name);
+        if (files.isEmpty()) {
+            // Redis continues. But version 0.4.0 searched the working directory, where a match may
+            // hold the password.
+            if (!isIncluded || !Glob.expand(Path.of(""), name).isEmpty()) {
+                throw CommandFailure.badInput(
+                        "there is no file %s, seen from %s"
+                                .formatted(name, directory.toAbsolutePath()));
+            }
+            streams.say("warning: no file matches " + name);
+        }
+        return files;
+    }
+
     private void add(List<String> words, String origin) throws IOException {
         if (words.isEmpty() || !words.getFirst().matches("[\\w-]{1,64}")) {
             throw CommandFailure.usage(origin + ": expected a name, a space and a value");
@@ -105,7 +118,7 @@ final class RedisConf {
                 new Directive(
                         Schema.name(words.getFirst()), words.subList(1, words.size()), origin);
         if (directive.name().equals("include")) {
-            addFile(directive.value());
+            addFile(directive.value(), true);
         } else if (directive.name().equals("user") && words.size() > 1) {
             directives.put("user " + words.get(1), directive);
         } else {

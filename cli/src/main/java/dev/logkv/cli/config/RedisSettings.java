@@ -73,8 +73,12 @@ public final class RedisSettings {
         return directory.toAbsolutePath().normalize();
     }
 
-    /** Fails if the password is empty. That is more often an unreadable secret than a choice. */
-    public void checkPasswordIsNotEmpty() {
+    /** Fails for a server without a password if an unreadable secret is the likely cause. */
+    public void checkSecretWasRead() {
+        String problem = System.getenv("_LOGKV_SECRET_PROBLEM"); // from the image's start script
+        if (problem != null) {
+            throw CommandFailure.usage("the server has no password, and " + problem);
+        }
         if (value("requirepass", "absent").isEmpty()) {
             throw CommandFailure.usage(
                     "'requirepass' is empty, but other machines can reach this server, so clients must authenticate. "
@@ -197,6 +201,10 @@ public final class RedisSettings {
             case "user" -> {
                 if (directive.values().isEmpty()) {
                     throw new IllegalArgumentException("'user' needs a name");
+                }
+                if (directive.values().contains(">")) {
+                    throw new IllegalArgumentException(
+                            "'user' has an empty password. " + secretAdvice());
                 }
                 users.add(directive);
             }

@@ -31,7 +31,8 @@ import java.util.function.BooleanSupplier;
  * <p>A slow machine must not fail the training. Nodes have many fixed timeouts, for joining,
  * committing and closing, and a JVM that is still loading classes can miss any of them. The
  * training therefore starts again after a failure, with those classes loaded and its own timeouts
- * doubled. A defect fails every attempt, or exceeds {@link #TIMEOUT}.
+ * doubled. A defect fails every attempt, or exceeds {@link #TIMEOUT}, unless {@link
+ * #tolerateSlowness} takes it for slowness.
  */
 final class CacheTraining {
     /** The system property with which the launcher asks for the cache of nodes. */

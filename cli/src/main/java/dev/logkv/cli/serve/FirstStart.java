@@ -14,6 +14,7 @@ import dev.logkv.cli.command.DiskStores;
 import dev.logkv.engine.tool.EngineTools;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -35,8 +36,11 @@ final class FirstStart implements Closeable {
     /** The locked receipt; null before {@link #begin}. */
     private @Nullable FileChannel lock;
 
+    /** The receipt of a store that the user has moved away, and may move back; null if none. */
+    private byte @Nullable [] oldReceipt;
+
     private boolean createsDirectory;
-    private boolean hasWrittenReceipt;
+
     private boolean hasLoaded;
     private boolean hasSucceeded;
     private boolean discardsStore;
@@ -61,6 +65,7 @@ final class FirstStart implements Closeable {
     /** Locks the receipt, and deletes the scratch directory of a server that was killed. */
     void begin() throws IOException {
         Files.createDirectories(store.resolveSibling(""));
+        oldReceipt = Files.exists(receipt()) ? Files.readAllBytes(receipt()) : null;
         FileChannel channel = FileChannel.open(receipt(), CREATE, WRITE);
         // The lock's previous holder may have deleted the receipt, or created the store.
         if (channel.tryLock() == null || !Files.exists(receipt()) || DiskStores.holdsStore(store)) {
@@ -74,7 +79,7 @@ final class FirstStart implements Closeable {
 
     void writeReceipt(List<String> identities) throws IOException {
         FileChannel channel = requireNonNull(lock).truncate(0);
-        hasWrittenReceipt = true;
+
         for (String identity : identities) {
             channel.write(UTF_8.encode(identity + "\n"));
         }
@@ -86,6 +91,7 @@ final class FirstStart implements Closeable {
         Files.move(scratch(), store, ATOMIC_MOVE);
         Directories.sync(store.resolveSibling(""));
         hasLoaded = true;
+        discardsStore = createsDirectory; // in case it does not open
     }
 
     /**
@@ -93,6 +99,7 @@ final class FirstStart implements Closeable {
      * a store without writes is removed. Close the result after the server, and before the store.
      */
     Closeable watch(LogKV db) {
+        discardsStore = false;
         long initial = hasLoaded ? sequence(db) : 0;
         return () -> discardsStore = createsDirectory && !hasSucceeded && sequence(db) == initial;
     }
@@ -114,15 +121,18 @@ final class FirstStart implements Closeable {
             return;
         }
         try (FileChannel channel = lock) {
-            // An older receipt belongs to a store that the user has moved away, and may move back.
-            boolean ownsReceipt = hasWrittenReceipt || channel.size() == 0;
             if (discardsStore && EngineTools.writerOf(store) == null) {
                 Files.move(store, scratch(), ATOMIC_MOVE); // a kill must not leave half a store
                 Directories.sync(store.resolveSibling(""));
             }
             Directories.deleteTree(scratch());
-            if (ownsReceipt && !DiskStores.holdsStore(store)) {
+            if (DiskStores.holdsStore(store)) {
+                return;
+            }
+            if (oldReceipt == null) {
                 Files.deleteIfExists(receipt());
+            } else {
+                channel.truncate(0).write(ByteBuffer.wrap(oldReceipt));
             }
         }
     }

@@ -23,8 +23,7 @@ final class ProcessTitle {
             String arguments = Files.readString(Path.of("/proc/self/cmdline"), ISO_8859_1);
             int found = arguments.indexOf("\0" + option);
             if (found < 0) {
-                return true; // the option came from a file, or from a program that embeds the
-                // command
+                return true; // a program has called the command
             }
             String stat = Files.readString(Path.of("/proc/self/stat"), ISO_8859_1);
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);

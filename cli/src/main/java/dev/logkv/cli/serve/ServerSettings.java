@@ -93,7 +93,7 @@ record ServerSettings(
                 && !hasUserLines
                 && !given.has(ALLOW_NO_PASSWORD)
                 && !given.has(TLS_CA)) {
-            given.redis().ifPresent(RedisSettings::checkPasswordIsNotEmpty);
+            given.redis().ifPresent(RedisSettings::checkSecretWasRead);
             throw CommandFailure.usage(
                     "other machines can reach %s, so clients must authenticate: give --password-file or --acl-file, set %s, or require client certificates with --tls-ca. If only trusted clients can reach this network, give --allow-no-password, or set LOGKV_ALLOW_NO_PASSWORD=yes"
                             .formatted(given.get(BIND, String.class), PasswordSource.VARIABLE));

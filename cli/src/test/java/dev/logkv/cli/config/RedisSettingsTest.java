@@ -2,6 +2,7 @@ package dev.logkv.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
@@ -85,6 +86,9 @@ class RedisSettingsTest {
                 "--requirepass --hz 10        | may read its file",
                 "--include [[:digit:]].conf   | write a range",
                 "--include [1.conf            | cannot expand",
+                "--dir src --include pom.x*   | there is no file",
+                "missing*.conf                | there is no file",
+                "--user default on > +@all    | empty password",
                 "--requirepass my hunter2     | exactly one value",
                 "--requirepass=hunter2        | a name, a space and a value",
                 "--requirepas hunter2         | unknown setting",
@@ -132,6 +136,18 @@ class RedisSettingsTest {
         assertThat(apply(Map.of(), "--requirepass", "--x", "--hz", "1").password())
                 .isEqualTo("--x");
         assertThat(apply(Map.of(), "--requirepass", "").password()).isNull();
+    }
+
+    @Test
+    void storeAtTheLastDirAlone_staysInUse() throws IOException {
+        Files.createDirectory(temp.resolve("store"));
+        Path cwd = Path.of("").toAbsolutePath();
+        assumeTrue(Objects.equals(cwd.getRoot(), temp.getRoot()), "both are on one drive");
+        Path relative = cwd.relativize(temp);
+
+        Configuration configuration = apply(Map.of(), "--dir src", "--dir", relative.toString());
+
+        assertThat(Objects.requireNonNull(configuration.redis()).directory()).isEqualTo(temp);
     }
 
     @Test

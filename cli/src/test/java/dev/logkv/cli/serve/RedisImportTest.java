@@ -166,6 +166,10 @@ class RedisImportTest {
         Files.move(volume.resolve("store"), volume.resolve("old"));
         Files.writeString(file, "RED");
         assertThatThrownBy(this::start).hasMessageContaining("cannot read");
+        Files.delete(file);
+        serving = (_, _) -> {};
+        assertThat(start()).isFalse();
+        Files.writeString(file, "RED");
         Files.move(volume.resolve("old"), volume.resolve("store"));
 
         assertThatThrownBy(this::start).hasMessageContaining("Redis has written");
