@@ -225,6 +225,14 @@ public final class RedisSettings {
                     notes.add(
                             "'%s' is unnecessary: LogKV always writes to disk, so a restart keeps all data"
                                     .formatted(name));
+            case "daemonize" -> {
+                if (value.equals(Schema.YES)) {
+                    notes.add(
+                            "'daemonize' has no effect, so a script's next command waits for the server to end; start the server with '&'");
+                } else {
+                    unnecessary.add(name);
+                }
+            }
             case "maxmemory" -> {} // it depends on the other sources
             default -> addOther(directive);
         }

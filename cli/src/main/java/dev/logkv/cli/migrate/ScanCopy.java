@@ -177,7 +177,14 @@ final class ScanCopy {
         ScannedKeys keys = keys(database);
         ToLongFunction<List<KeyState>> verifier =
                 batch -> KeyVerifier.verify(copy, database, withoutCounter(database, batch)).size();
-        long equal = keys.forEach(null, verifier);
+        var sums = new NameSums();
+        long equal =
+                keys.forEach(
+                        null,
+                        batch -> {
+                            batch.forEach(key -> sums.add(key.name(), 1));
+                            return verifier.applyAsLong(batch);
+                        });
         long expiring =
                 progress.retry(
                         () ->
@@ -187,8 +194,7 @@ final class ScanCopy {
         long actual = progress.retry(to::keyCount);
         long tolerance = expiring + (counter == null ? 0 : 1);
         if (expected != actual || tolerance > 0 || report.hasProblems()) {
-            new KeyScan(target, null, progress)
-                    .run(names -> verifier.applyAsLong(keys.absentAmong(names)));
+            forEachPossibleExtra(sums, names -> verifier.applyAsLong(keys.absentAmong(names)));
         }
         if (Math.abs(expected - actual) > tolerance + report.problemCount()) {
             report.add(
@@ -198,6 +204,24 @@ final class ScanCopy {
                             .formatted(Humanize.count(expected), Humanize.count(actual)));
         }
         return equal;
+    }
+
+    /**
+     * Visits those of the target's keys that the source may lack. Looking up all of them would read
+     * the source in random order, which is slow if its data exceeds the page cache.
+     *
+     * @param sums has the source's names
+     */
+    private void forEachPossibleExtra(NameSums sums, ToLongFunction<List<byte[]>> visitor) {
+        var scan = new KeyScan(target, null, progress);
+        scan.run(
+                names -> {
+                    names.forEach(name -> sums.add(name, -1));
+                    return 0;
+                });
+        if (sums.hasDifferences()) {
+            scan.run(names -> visitor.applyAsLong(names.stream().filter(sums::mayDiffer).toList()));
+        }
     }
 
     /**

@@ -102,7 +102,7 @@ final class RedisImport {
 
     private static void warnOfStale(List<Path> files) {
         ServerLog.warn(
-                "LogKV has loaded %s, but never updates Redis's files, not even for BGSAVE. Replace any job that copies them with --backup, and move them away to end this warning"
+                "LogKV has loaded %s, but never updates Redis's files, not even for BGSAVE. Use --backup instead of any job that copies them, and move them away to end this warning"
                         .formatted(files));
     }
 
@@ -122,7 +122,7 @@ final class RedisImport {
             warnOfStale(files);
         } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
             streams.say(
-                    "cannot load the data of Redis, whose files are unchanged. To start empty, move all of them away");
+                    "cannot load the data of Redis, whose files are unchanged. Remove the cause that follows, or move all of them away to start empty");
             throw e;
         }
     }

@@ -182,6 +182,7 @@ final class ServerRun {
             try (Stores.Session session = openStore();
                     var _ = firstStart.watch(session.db());
                     server) {
+                warnIfFull(session.db());
                 server.serve(session.db());
                 if (streams.isInterrupted()) {
                     server.awaitClose(); // it has ended during the last steps of the load
@@ -189,6 +190,14 @@ final class ServerRun {
                     serveUntilStopped(server, session.db(), warmUp);
                 }
             }
+        }
+    }
+
+    private static void warnIfFull(LogKV db) {
+        if (db.diskBytesMax() > 0 && db.liveBytes() > db.diskBytesMax() / 2) {
+            ServerLog.warn(
+                    "the loaded data takes %s, more than half of max-disk, so the server may evict keys or refuse writes"
+                            .formatted(Humanize.bytes(db.liveBytes())));
         }
     }
 

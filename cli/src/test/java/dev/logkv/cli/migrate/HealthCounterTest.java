@@ -67,6 +67,16 @@ class HealthCounterTest {
     }
 
     @Test
+    void searchForOtherKeys_looksUpOnlyThoseThatDiffer() throws IOException {
+        source.run("MSET a 1 b 2 c 3", "EXPIRE a 9000");
+
+        assertThat(migrateWhile(() -> target.run("INCR ping"), OPTION).exitCode()).isZero();
+
+        // The copy and the comparison ask for four types each, and the search for that of 'ping'.
+        assertThat(source.text("INFO commandstats")).contains("cmdstat_type:calls=9,");
+    }
+
+    @Test
     void keyOfTheSameName_inAnotherDatabase_isCompared() throws IOException {
         Object[] options = {OPTION, "--databases=2:0", "--replace"};
         source.run("SELECT 2", "SET k 1");
