@@ -25,7 +25,7 @@ answer=$(printf 'Authorization: Basic %s\n' "$(printf 'default:%s' "$password" |
         --header 'Host: localhost' --header @- "$@")
 body=${answer%???}
 status=${answer#"$body"}
-printf %s "$body"
+[ "$status" = 401 ] || printf %s "$body"
 [ "$status" != 200 ] || exit 0
 
 # The variables lack a password that --requirepass has set. The check then only shows that the server answers.

@@ -67,7 +67,7 @@ enum ServeOption {
             "Serve other machines without a password, on a network that only trusted clients reach. HTTP then has only /health and /metrics, and nodes still need --cluster-tls-*."),
     ACL_FILE(
             file(),
-            "Take users and their permissions from this file, in Redis's ACL syntax with hashed passwords. ACL LOAD reads it again."),
+            "Take users and their permissions from this file, in Redis's ACL syntax. ACL LOAD reads it again."),
     TLS_CERT(
             file(),
             "Require TLS on all ports, with the certificate in this PEM file, followed by its intermediate issuers. Changed files are reloaded."),

@@ -171,8 +171,8 @@ class ServerSettingsTest {
         assertThat(settings("--bind", "0.0.0.0", "--acl-file", hashed).protection())
                 .isEqualTo("no TLS, ACL file");
 
-        String clear = aclFile("\nuser a on >x");
-        fails(() -> settings("--acl-file", clear), ExitCodes.BAD_INPUT, "line 2: rule 2");
+        String empty = aclFile("\nuser a on >");
+        fails(() -> settings("--acl-file", empty), ExitCodes.BAD_INPUT, "line 2: a password");
         fails(() -> settings("--join-user", "a"), ExitCodes.USAGE, "need --join");
     }
 

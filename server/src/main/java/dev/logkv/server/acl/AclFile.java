@@ -138,7 +138,13 @@ public final class AclFile {
             throw new IllegalArgumentException(
                     "a line must be 'user NAME RULE ...', or a comment that starts with #");
         }
-        return new UserRules(words.get(1), names, false).apply(words.subList(2, words.size()));
+        if (words.contains(">")) {
+            throw new IllegalArgumentException(
+                    "a password is empty; if a script has written the file, check that it can read its secret");
+        }
+        List<byte[]> rules =
+                words.stream().skip(2).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
+        return User.of(words.get(1), null, rules, names);
     }
 
     private static String text(Path file) {

@@ -39,7 +39,7 @@ public final class User {
 
     /** Returns a default user with all permissions. */
     static User unrestricted(String passwordRule) {
-        return new UserRules(DEFAULT_NAME, CommandNames.NONE, false)
+        return new UserRules(DEFAULT_NAME, CommandNames.NONE)
                 .apply(List.of("on", passwordRule, "~*", "bucket~*", "&*", "+@all"));
     }
 
@@ -52,7 +52,7 @@ public final class User {
      */
     public static User of(
             String name, @Nullable User earlier, List<byte[]> rules, CommandNames names) {
-        var user = new UserRules(name, names, true);
+        var user = new UserRules(name, names);
         if (earlier != null) {
             // Selectors are shared by threads, so they are copied by way of their text.
             var _ = user.apply(Stream.of(earlier.describe().split(" ")).skip(2).toList());

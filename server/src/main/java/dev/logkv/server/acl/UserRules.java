@@ -15,12 +15,8 @@ import org.jspecify.annotations.Nullable;
  * password, so a message gives only its position.
  */
 final class UserRules {
-    private static final String HOW_TO_HASH =
-            "write # and its SHA-256 hash instead, which this prints: printf %s 'PASSWORD' | sha256sum";
-
     private final String name;
     private final CommandNames names;
-    private final boolean takesClearText;
     private final Set<String> hashes = new LinkedHashSet<>();
     private final List<Selector> selectors = new ArrayList<>(List.of(new Selector()));
     private boolean enabled;
@@ -35,10 +31,9 @@ final class UserRules {
     /**
      * Starts with a user that is off, and has neither passwords nor permissions.
      *
-     * @param takesClearText whether a rule may have a password instead of its hash
      * @throws IllegalArgumentException if the name is invalid
      */
-    UserRules(String name, CommandNames names, boolean takesClearText) {
+    UserRules(String name, CommandNames names) {
         if (name.matches("(?s)[<>#].*")) {
             throw new IllegalArgumentException("the user's name must precede the password");
         }
@@ -48,7 +43,6 @@ final class UserRules {
         }
         this.name = name;
         this.names = names;
-        this.takesClearText = takesClearText;
     }
 
     /**
@@ -172,9 +166,6 @@ final class UserRules {
 
     private String hash(String rule) {
         if (isClearText(rule)) {
-            if (!takesClearText) {
-                throw invalid("has a password in clear text; " + HOW_TO_HASH);
-            }
             return Users.hash(Text.bytes(rule.substring(1)));
         }
         if (!rule.matches(".\\p{XDigit}{64}")) {

@@ -39,6 +39,12 @@ class AclFileTest {
     }
 
     @Test
+    void read_passwordInClearText_equalsItsHash() {
+        assertThat(read("user a on >old >sécret) <old"))
+                .isEqualTo(read("user a on #" + AclFiles.hash("sécret)")));
+    }
+
+    @Test
     void read_eachKindOfRule_givesALineThatReadsTheSame() {
         List<String> expected =
                 List.of(
@@ -89,8 +95,7 @@ class AclFileTest {
     void read_ruleThatCannotBeHonored_namesFileAndLineButNoPassword() {
         String cases =
                 """
-                user a on >hunter2 => rule 2 after the name has a password in clear text; write # and its SHA-256 hash
-                user a on <hunter2 => password in clear text
+                user a on > hunter2 => a password is empty
                 user a on hunter2 => rule 2 after the name is not a known rule
                 user a on #hunter2 => not a SHA-256 hash
                 user a on # hunter2 => a comment needs a line of its own
