@@ -30,7 +30,8 @@ final class Glob {
                                     : List.of(parent.resolve(part)));
                 }
             }
-            // A path without access stays and causes an error, since its file may set the password.
+            // Only paths that certainly do not exist are dropped. An unreadable file may set the
+            // password, so it stays in the list, and reading it fails.
             found = next.stream().filter(file -> !Files.notExists(file)).sorted().toList();
         }
         return found;

@@ -36,7 +36,10 @@ final class SourceWrites {
 
     private final Map<Endpoint, Counts> before = new HashMap<>();
 
-    /** Takes the first counts. {@code counter} is the key of {@code --health-counter}, if any. */
+    /**
+     * Records each master's command counts, with which {@link #since} compares later ones. {@code
+     * counter} is the key of {@code --health-counter}, if any.
+     */
     SourceWrites(Deployment source, byte @Nullable [] counter) {
         this.counter = counter;
         this.source = source;

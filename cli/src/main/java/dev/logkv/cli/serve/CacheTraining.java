@@ -47,7 +47,10 @@ final class CacheTraining {
     /** A repeated warm-up takes about three seconds. A machine that exceeds this time is slow. */
     private static final Duration SLOW_WARM_UP = Duration.ofSeconds(10);
 
-    /** The rounds of requests that run however long they take, so that every command is sent. */
+    /**
+     * The minimum number of rounds of warm-up requests. They run even past the time limit, so that
+     * a slow machine also records the code of every command.
+     */
     private static final int ROUNDS_MIN = 200;
 
     private static final Duration STEP_TIME_MAX = Duration.ofSeconds(30);
@@ -140,7 +143,8 @@ final class CacheTraining {
         try {
             WarmUp.rehearseRaft(directory);
         } catch (IllegalStateException | CompletionException _) {
-            // An election or a commit was too slow. The two nodes run and check the same code.
+            // An election or a commit has timed out. That is ignored here, because runNodes runs
+            // the same code with longer timeouts.
         }
     }
 
@@ -152,7 +156,8 @@ final class CacheTraining {
             String password = UUID.randomUUID().toString();
             ServerOptions founding = node(ports, password, scale).clusterInit(1).build();
             try (LogKVServer founder = LogKVServer.start(first.path(), founding)) {
-                // The founder writes before the join, since either node may win a later election.
+                // The first node accepts a write only as the leader, which is certain while it
+                // is alone. So this write precedes the start of the second node.
                 Duration timeout = STEP_TIME_MAX.multipliedBy(scale);
                 retry(founder, timeout, "SET", "key", "value");
                 int port = founder.address().getPort();
