@@ -209,6 +209,7 @@ final class Commands {
                 node.statistics(),
                 node.clients(),
                 node.tracking(),
+                node.ranks(),
                 node.pubSub(),
                 table,
                 server.scripts(),

@@ -33,6 +33,7 @@ class LayerRuleTest {
                     "resp",
                     "rdb",
                     "storage",
+                    "rank",
                     "keyspace",
                     "command",
                     "acl",

@@ -86,6 +86,10 @@ public final class ReplicaStore implements AutoCloseable {
     private volatile Applied synced;
     private Applied written;
     private volatile Leftovers leftovers;
+    private volatile Replica.@Nullable Observer observer;
+
+    /** The store's sequence number before the latest write that has begun and not failed. */
+    private volatile long writeSequence = -1;
 
     private ReplicaStore(LogKV store, AtomicLong expiryMillis, Applied applied) {
         this.store = store;
@@ -235,6 +239,12 @@ public final class ReplicaStore implements AutoCloseable {
 
     public LogKV store() {
         return store;
+    }
+
+    /** Implements {@link Replica#observe}, without waiting for a write in progress. */
+    void observe(Replica.Observer newObserver) {
+        observer = newObserver;
+        newObserver.beforeApply(writeSequence, List.of());
     }
 
     /** Returns an id that is new at each open. Under one id, a file's name is never used again. */
@@ -401,13 +411,15 @@ public final class ReplicaStore implements AutoCloseable {
         for (Effects.Changes each : changes) {
             Bucket bucket = store.findBucket(each.bucket());
             if (bucket == null) {
-                write(applied, CREATION_SEQUENCES, _ -> {});
+                write(applied, CREATION_SEQUENCES, List.of(), _ -> {});
                 bucket = store.bucket(each.bucket());
             }
             buckets.add(bucket);
         }
         write(
                 next,
+                0,
+                changes,
                 batch -> {
                     for (int i = 0; i < buckets.size(); i++) {
                         changes.get(i).addTo(batch, buckets.get(i));
@@ -449,19 +461,38 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     private void write(Applied next, Consumer<Batch> changes) {
-        write(next, 0, changes);
+        write(next, 0, List.of(), changes);
     }
 
     /** Committed entries cannot be refused, so they may use the disk's reserve. */
-    private void write(Applied next, int spareSequences, Consumer<Batch> changes) {
+    private void write(
+            Applied next,
+            int spareSequences,
+            List<Effects.Changes> reported,
+            Consumer<Batch> changes) {
         long sequence = sequence(store);
-        store.write(
-                batch -> {
-                    changes.accept(batch.useDeletionReserve());
-                    long sequenceMax = sequence + batch.count() + 1 + spareSequences;
-                    batch.put(state, APPLIED_KEY, new Applied.Stored(next, sequenceMax).encode());
-                },
-                Durability.BUFFERED);
+        writeSequence = sequence;
+        Replica.Observer current = observer;
+        if (current != null) {
+            current.beforeApply(sequence, reported);
+        }
+        try {
+            store.write(
+                    batch -> {
+                        changes.accept(batch.useDeletionReserve());
+                        long sequenceMax = sequence + batch.count() + 1 + spareSequences;
+                        batch.put(
+                                state, APPLIED_KEY, new Applied.Stored(next, sequenceMax).encode());
+                    },
+                    Durability.BUFFERED);
+        } catch (RuntimeException | Error e) {
+            writeSequence = -1;
+            current = observer;
+            if (current != null) {
+                current.applyFailed();
+            }
+            throw e;
+        }
         written = next;
         applied = next;
     }

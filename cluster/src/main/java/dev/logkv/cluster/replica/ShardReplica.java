@@ -141,6 +141,12 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
+    public boolean observe(Observer observer) {
+        store.observe(observer);
+        return true;
+    }
+
+    @Override
     public SplitState splitting() {
         return split;
     }

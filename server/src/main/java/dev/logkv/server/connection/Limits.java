@@ -53,6 +53,11 @@ public record Limits(
         return totalBytesMax / 4 * 3;
     }
 
+    /** Returns the budget of the rank trees of all sorted sets. */
+    public long rankBytesMax() {
+        return totalBytesMax / 4;
+    }
+
     /** Returns each shard thread's part of {@link #commandBytesMax}. */
     public long shareBytes() {
         return commandBytesMax / (2L * Math.max(1, shardThreads));

@@ -44,6 +44,11 @@ public final class Retry {
     /** Counts an attempt that was undone. */
     public void park(long attemptNanos) {
         parks++;
+        countUndone(attemptNanos);
+    }
+
+    /** Counts only the time of an undone attempt, which has not waited for the disk. */
+    public void countUndone(long attemptNanos) {
         undoneNanos += attemptNanos;
     }
 

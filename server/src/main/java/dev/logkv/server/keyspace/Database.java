@@ -1,6 +1,7 @@
 package dev.logkv.server.keyspace;
 
 import dev.logkv.Range;
+import dev.logkv.server.rank.KeyRanks;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.BucketView;
@@ -136,6 +137,15 @@ public final class Database {
         return bucket(Layout.KEYS).plan(newCell(name, slot));
     }
 
+    /** Calls {@link KeyRanks#prepare} if the key of a planned read is a large sorted set. */
+    public void prepareRanks(Cell entry) {
+        Item header = headerAt(entry);
+        if (header.type() == Type.ZSET && !header.isInline()) {
+            KeyRanks ranks = header.ranks();
+            ranks.prepare();
+        }
+    }
+
     /** Returns the elements of the key of a planned read, or null if it has none. */
     public @Nullable Elements elementsAt(Cell entry) {
         Item header = headerAt(entry);
@@ -218,6 +228,7 @@ public final class Database {
             for (String name : BUCKETS) {
                 bucket(name).deleteRange(partitionRange());
             }
+            keyspace.ranks().drop(partitionRange());
             bucket(Layout.STATE).delete(countsKey());
             Census.invalidate(keyspace);
         }

@@ -1,5 +1,7 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.Range;
+import dev.logkv.server.rank.KeyRanks;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
@@ -181,6 +183,22 @@ public final class Item {
         return elementsIn(Layout.SCORES);
     }
 
+    /** Returns the ranks in the score index of a large sorted set, as it is now. */
+    public KeyRanks ranks() {
+        long setId = id;
+        return new KeyRanks(
+                keyspace().ranks(),
+                keyspace().overlay(),
+                setId,
+                size,
+                (overlay, range) -> new Elements(overlay.bucket(Layout.SCORES), setId).scan(range));
+    }
+
+    /** Counts a key that has entered the score index (1), or has left it (-1). */
+    public void countScore(byte[] key, int change) {
+        keyspace().ranks().count(id, key, change);
+    }
+
     /**
      * Makes the value inline after the caller has deleted all its elements. Deleting the key then
      * need not scan their tombstones.
@@ -193,6 +211,9 @@ public final class Item {
     public void reset(Type newType) {
         if (id != NO_ID) {
             elementBuckets().forEach(bucket -> elementsIn(bucket).clear());
+            if (type == Type.ZSET) {
+                keyspace().ranks().drop(Range.prefix(Bytes.ofLong(id)));
+            }
         }
         forget();
         type = newType;
@@ -398,6 +419,9 @@ public final class Item {
     private Elements elementsIn(String bucket) {
         if (id == NO_ID) {
             id = keyspace().newId(database.index());
+            if (type == Type.ZSET) {
+                keyspace().ranks().markNew(id);
+            }
         }
         return new Elements(database.bucket(bucket), id);
     }

@@ -1,5 +1,6 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Replica;
@@ -13,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -61,7 +61,7 @@ public final class Keyspace {
     private boolean swapPending;
     private boolean allowsAllDatabases = true;
     private boolean mayRaiseLayout = true;
-    private BooleanSupplier hasRoom = () -> true;
+    private RankView ranks = RankView.NONE;
     private Predicate<KeyEvent> isObserved = _ -> true;
     private long keyBalance;
     private boolean countsLookups;
@@ -218,14 +218,12 @@ public final class Keyspace {
         return mayRaiseLayout;
     }
 
-    /** Returns whether a query may store an index of layout 2, which it can do without. */
-    public boolean mayBuildIndex() {
-        return !keepsExpired && mayRaiseLayout && !overlay.isHalfFull() && hasRoom.getAsBoolean();
+    public RankView ranks() {
+        return ranks;
     }
 
-    /** Sets what tells whether the disk has room for new data. */
-    public void setRoomCheck(BooleanSupplier check) {
-        hasRoom = check;
+    public void setRanks(RankView view) {
+        ranks = view;
     }
 
     /**

@@ -19,7 +19,7 @@ public final class Layout {
     // On disk: never change.
     public static final String KEYS = "redis.keys";
     static final String ELEMENTS = "redis.elements";
-    static final String SCORES = "redis.scores";
+    public static final String SCORES = "redis.scores";
     static final String EXPIRY = "redis.expiry";
     public static final String STATE = "redis.state";
 

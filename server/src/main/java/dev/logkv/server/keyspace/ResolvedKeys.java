@@ -1,5 +1,6 @@
 package dev.logkv.server.keyspace;
 
+import dev.logkv.server.rank.Division;
 import dev.logkv.server.storage.Cell;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,9 @@ public final class ResolvedKeys {
     /** Whether a later request of the same turn has such tasks. */
     private boolean precedesLoads;
 
+    /** The work on a rank tree that a later request of the same turn needs, or null. */
+    private Division.@Nullable Pending division;
+
     public ResolvedKeys(Keyspace keyspace) {
         this.keyspace = keyspace;
     }
@@ -85,6 +89,16 @@ public final class ResolvedKeys {
         precedesLoads = true;
     }
 
+    /** Makes its request wait for the rank tree of a later one. */
+    public void await(Division.Pending pending) {
+        division = pending;
+    }
+
+    /** Returns what was passed to {@link #await} in a keyspace, or null. */
+    public Division.@Nullable Pending division(Keyspace used) {
+        return belongsTo(used) ? division : null;
+    }
+
     public List<Runnable> takeLoads() {
         precedesLoads = false;
         List<Runnable> taken = loads;
@@ -101,6 +115,7 @@ public final class ResolvedKeys {
     public void clear() {
         current = null;
         last = null;
+        division = null;
         precedesLoads = false;
         loads = List.of();
     }

@@ -6,6 +6,8 @@ import dev.logkv.server.connection.Limits;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
+import dev.logkv.server.rank.RankIndex;
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.SlotRange;
@@ -37,6 +39,13 @@ public interface Backend {
         return false;
     }
 
+    /**
+     * Returns whether the store is read-only, so that an application may refresh it at any time.
+     */
+    default boolean isRefreshed() {
+        return false;
+    }
+
     /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
     default Committer committer() {
         return NoData.COMMITTER;
@@ -64,6 +73,12 @@ public interface Backend {
     /** Makes a follower's round read one state of the store. */
     default void isolate(Overlay overlay) {
         overlay.isolateRound();
+    }
+
+    /** Returns the rank trees for a round, given the lane's own. */
+    default RankView ranks(RankIndex own) {
+        own.beginRound(!isFollower() && !isRefreshed());
+        return own;
     }
 
     /** Returns null on a standalone server. */

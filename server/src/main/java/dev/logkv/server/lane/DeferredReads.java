@@ -102,6 +102,7 @@ final class DeferredReads {
         if (view == null || isNew) {
             view = new View(keyspace.fork().apply(overlay.freeze()), overlay.writes());
             view.keyspace().setKeepsExpired(true);
+            view.keyspace().setRanks(keyspace.ranks().frozen());
         }
         var read =
                 new Read(

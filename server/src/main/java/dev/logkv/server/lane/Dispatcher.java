@@ -199,10 +199,10 @@ final class Dispatcher {
         String error = null;
         boolean isPostponed = false;
         try {
-            miss =
-                    mayPark && keys != null && keys.isOnDisk(keyspace)
-                            ? new Lookups.Foreseen()
-                            : savepoints.invoke(execution, call, replyBytesMax);
+            miss = mayPark && keys != null ? work.lookups().missOf(keys) : null;
+            if (miss == null) {
+                miss = savepoints.invoke(execution, call, replyBytesMax);
+            }
         } catch (CommandException e) {
             error = e.reply();
             reply.truncate(from);

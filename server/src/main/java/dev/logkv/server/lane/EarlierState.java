@@ -1,12 +1,18 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.CacheMiss;
+import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
+import dev.logkv.server.rank.RankIndex;
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
+import java.io.Serial;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param writer the lane that runs the command
  */
 public record EarlierState(Lane writer, @Nullable LogKV store) implements Backend {
+
+    /**
+     * Parks a read until the large command has ended, because only the writer's lane builds rank
+     * trees.
+     */
+    static final class NeedsWriter extends CacheMiss {
+        @Serial private static final long serialVersionUID = 1;
+
+        @Override
+        public void load() {}
+    }
 
     @Override
     public boolean ownsStore() {
@@ -46,6 +63,34 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
         if (earlier != null) {
             overlay.isolateRound(earlier);
         }
+    }
+
+    @Override
+    public RankView ranks(RankIndex own) {
+        return writer.workspace()
+                .ranks()
+                .beforeRound(
+                        () -> {
+                            if (CacheOnly.isActive()) {
+                                throw new NeedsWriter();
+                            }
+                        });
+    }
+
+    /** Runs an action once the large command has ended, and returns what cancels that. */
+    Runnable afterCommand(Runnable action) {
+        var isCancelled = new AtomicBoolean();
+        writer.whenOnLoop(
+                () ->
+                        writer.workspace()
+                                .loop()
+                                .execute(
+                                        () -> {
+                                            if (!isCancelled.get()) {
+                                                action.run();
+                                            }
+                                        }));
+        return () -> isCancelled.set(true);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.CacheOnly;
+import dev.logkv.Range;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Layout;
@@ -234,6 +235,7 @@ public final class Lane implements Scheduler {
     /** Releases what an abandoned lane holds of its store. No thread may still use the lane. */
     public void discard() {
         work.outbox().abandon("OOM the server's heap is exhausted");
+        work.ranks().drop(Range.all());
         work.keyspace().overlay().discardViews();
         Overlay earlier = offload.earlierState();
         if (earlier != null) {

@@ -3,8 +3,11 @@ package dev.logkv.server.lane;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.node.Node;
+import dev.logkv.server.rank.RankIndex;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
@@ -105,7 +108,11 @@ public final class LaneFactory {
             Overlay overlay,
             long roundBytesMax) {
         var keyspace = new Keyspace(overlay, new SplittableRandom(), backend.shardCount());
-        keyspace.setRoomCheck(() -> backend.committer().hasRoomFor(ROUND_BYTES_MAX));
+        var ranks = new RankIndex(node.ranks(), overlay);
+        if (backend.committer() instanceof Replica replica) {
+            ranks.follow(
+                    replica, Layout.SCORES, () -> Loaders.post(node.loop(), lane::scheduleRound));
+        }
         boolean isHome = home == null;
         boolean isSentinel = node.sentinelName() != null;
         var replies =
@@ -123,6 +130,8 @@ public final class LaneFactory {
                 new Publisher(node.pubSub(), node.cluster(), outbox, home),
                 rehearsals,
                 new Lookups(keyspace, backend, commands, rehearsals, parking.readsMax()),
+                ranks,
+                new Divisions(lane, node.loop(), overlay, rehearsals, parking),
                 new CommandTimer(),
                 new RoundClock(node.clock()),
                 isSentinel && !isHome

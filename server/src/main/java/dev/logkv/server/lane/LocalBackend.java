@@ -19,6 +19,11 @@ public record LocalBackend(LogKV store, Committer committer) implements Backend 
         return !store.isOpenedReadOnly();
     }
 
+    @Override
+    public boolean isRefreshed() {
+        return store.isOpenedReadOnly();
+    }
+
     /** Only the threads of a cluster have interpreters. */
     @Override
     public boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {

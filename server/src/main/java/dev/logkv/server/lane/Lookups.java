@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Members;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Queued;
@@ -11,6 +12,7 @@ import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.keyspace.ResolvedKeys.Link;
+import dev.logkv.server.rank.Division;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Cell;
 import java.io.Serial;
@@ -92,6 +94,11 @@ final class Lookups {
         this.readsMax = readsMax;
     }
 
+    /** Returns the miss that the lookups have foreseen for a request, or null. */
+    @Nullable CacheMiss missOf(ResolvedKeys keys) {
+        return keys.isOnDisk(keyspace) ? new Foreseen() : keys.division(keyspace);
+    }
+
     void endRound() {
         turnsCovered = 0;
         resolved.forEach(ResolvedKeys::clear);
@@ -145,6 +152,10 @@ final class Lookups {
             }
         }
         keyspace.overlay().readPlanned();
+        // A follower's turn holds up no one, and its snapshot may have half of a large command.
+        if (!backend.isFollower()) {
+            prepareRanks();
+        }
         planMembers();
         keyspace.overlay().readPlanned();
         for (Need need : needs) {
@@ -211,6 +222,28 @@ final class Lookups {
                                 need.arguments(),
                                 need.database(),
                                 link));
+            }
+        }
+    }
+
+    /** Parks a turn before it begins if one of its later requests would wait for a rank tree. */
+    @SuppressWarnings("ReferenceEquality") // the overlay has one cell for each key
+    private void prepareRanks() {
+        Cell prepared = null;
+        for (Need need : needs) {
+            Cell entry = need.link().cell();
+            if (need.command().has(Flag.NEEDS_RANKS)
+                    && need.keys() != need.first()
+                    && entry != prepared
+                    && !entry.isOnDisk()) {
+                try {
+                    keyspace.database(need.database()).prepareRanks(entry);
+                    prepared = entry;
+                } catch (Division.Pending pending) {
+                    need.first().await(pending);
+                } catch (CacheMiss _) {
+                    prepared = entry; // only a key list is missing
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
+import dev.logkv.server.rank.Division;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -103,8 +104,8 @@ final class Parking {
     }
 
     /**
-     * Makes a client wait until the data of its request is loaded. The request is then admitted
-     * again.
+     * Makes a client wait until the data of its request is loaded, or its rank tree is built. The
+     * request is then admitted again.
      *
      * @param execution the attempt, which has been undone or has not begun
      */
@@ -114,6 +115,23 @@ final class Parking {
         Run request = execution.request();
         Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
         client.input().hold(new Pending(request.with(retry), null));
+        statistics.add(Counter.TOTAL_PARKS, 1);
+        Runnable onEnd =
+                () -> {
+                    client.endWait();
+                    client.wake();
+                };
+        if (miss instanceof Division.Pending pending) {
+            retry.countUndone(Math.max(attemptNanos, UNDONE_NANOS_MAX / NESTING_PARKS_MAX));
+            Runnable cancel = work.divisions().add(pending.division(), onEnd, retry::giveUp);
+            client.beginWait(new Waiting(Reason.DISK, READ_BYTES, cancel));
+            return;
+        }
+        if (miss instanceof EarlierState.NeedsWriter
+                && work.backend() instanceof EarlierState earlier) {
+            client.beginWait(new Waiting(Reason.DISK, READ_BYTES, earlier.afterCommand(onEnd)));
+            return;
+        }
         var reads = new ArrayList<>(takeLoads(request.parsed()));
         boolean isForeseen = miss instanceof Lookups.Foreseen;
         if (!isForeseen) {
@@ -138,15 +156,8 @@ final class Parking {
                     return reads.size() < readsMax;
                 });
         retry.park(attemptNanos);
-        statistics.add(Counter.TOTAL_PARKS, 1);
 
-        var load =
-                new Loaders.Load(
-                        reads,
-                        () -> {
-                            client.endWait();
-                            client.wake();
-                        });
+        var load = new Loaders.Load(reads, onEnd);
         loaders.add(load);
         long bytes = (long) reads.size() * READ_BYTES;
         client.beginWait(new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));

@@ -4,6 +4,7 @@ import dev.logkv.CacheMiss;
 import dev.logkv.LogKV;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Overlay;
@@ -76,7 +77,8 @@ final class Rehearsals {
     }
 
     private Rehearsal prepare(BiConsumer<Keyspace, ReplyBuffer> work) {
-        return new Rehearsal(backend.store(), keyspace.fork(), work);
+        return new Rehearsal(
+                backend.store(), keyspace.fork(), keyspace.ranks().forRehearsal(), work);
     }
 
     private static void run(Step step, Keyspace own, ReplyBuffer reply) {
@@ -87,6 +89,7 @@ final class Rehearsals {
     private record Rehearsal(
             @Nullable LogKV store,
             Function<Overlay, Keyspace> fork,
+            RankView ranks,
             BiConsumer<Keyspace, ReplyBuffer> work) {
 
         /** Runs the work, and returns whether it has stayed within a limit. */
@@ -96,7 +99,9 @@ final class Rehearsals {
             overlay.budget().limitReads(bytesMax / BYTES_PER_READ);
             overlay.begin();
             try {
-                work.accept(fork.apply(overlay), new ReplyBuffer(bytesMax));
+                Keyspace own = fork.apply(overlay);
+                own.setRanks(ranks);
+                work.accept(own, new ReplyBuffer(bytesMax));
                 return true;
             } catch (CommandException e) {
                 return !e.abortsTransaction();

@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.Range;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.Statistics.Counter;
@@ -80,6 +81,8 @@ final class Round {
         if (backend.isFollower()) {
             backend.isolate(keyspace.overlay()); // replication changes the store meanwhile
             work.blocked().rerouteAll();
+        } else if (backend.isRefreshed()) {
+            backend.isolate(keyspace.overlay());
         } else {
             keyspace.overlay().budget().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
@@ -89,12 +92,17 @@ final class Round {
             keyspace.setSlots(slots);
             work.blocked().rerouteAll();
         }
+        keyspace.setRanks(backend.ranks(work.ranks()));
         undoLog.beginRound();
     }
 
     /** Runs the sweep or the clients' turns, and starts the reads for what they have missed. */
     void run() {
         try {
+            if (work.divisions().hasWork()) {
+                work.divisions().step();
+                startNanos = work.timer().restart(); // the clients get a whole round
+            }
             chores.beginRound();
             if (chores.isSweep()) {
                 chores.sweep();
@@ -149,17 +157,19 @@ final class Round {
         turns.endRound();
         if (hasFailed) {
             chores.setDue(false);
+            work.ranks().discardRound();
             if (hasEffects) {
                 work.blocked().recheckAll(); // elements that the round had popped are back
             }
         }
         return turns.hasWork()
-                || (chores.isDue() && !turns.isStopped())
+                || ((chores.isDue() || work.divisions().hasWork()) && !turns.isStopped())
                 || (backend.isFollower() && !work.blocked().isEmpty());
     }
 
     /** Discards what clients rely on, because the shard may have changed without any events. */
     void distrust() {
+        work.ranks().drop(Range.all());
         undoLog.distrust();
         chores.distrust();
         work.watches().invalidateAll();

@@ -203,6 +203,9 @@ final class UndoLog implements Spill {
         while (state.read(key(end), _ -> true) != null) {
             end++;
         }
+        if (end > recordCount) {
+            work.ranks().drop(Range.all()); // no journal has the changes of an earlier round
+        }
         for (long number = end - 1; number >= position; number--) {
             UndoRecord record = UndoRecord.decode(Objects.requireNonNull(state.get(key(number))));
             Overlay changes = newState();

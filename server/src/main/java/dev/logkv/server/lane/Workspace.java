@@ -12,6 +12,7 @@ import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.Pause;
 import dev.logkv.server.node.Ticker;
+import dev.logkv.server.rank.RankIndex;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ record Workspace(
         Publisher publisher,
         Rehearsals rehearsals,
         Lookups lookups,
+        RankIndex ranks,
+        Divisions divisions,
         CommandTimer timer,
         RoundClock roundClock,
         @Nullable Deliveries deliveries,

@@ -5,10 +5,10 @@
  *
  * <p><b>Threads.</b> Every round begins and ends on the event loop. A lane has its own keyspace,
  * dispatcher, watches, blocked clients and outbox. What it shares with others is in {@code node},
- * or in a few counters. It reaches another lane in three ways, all on the loop: it wakes a client
- * or submits a job, it releases a client's watches, and it appends an invalidation to the outbox
- * that has the client's replies. A commit may complete on any thread, and continues on the loop.
- * Other lanes run their rounds meanwhile.
+ * in a few counters, or in the memory budget of the rank trees. It reaches another lane in three
+ * ways, all on the loop: it wakes a client or submits a job, it releases a client's watches, and it
+ * appends an invalidation to the outbox that has the client's replies. A commit may complete on any
+ * thread, and continues on the loop. Other lanes run their rounds meanwhile.
  *
  * <p><b>A round</b> has three steps, and the next round starts only after the third.
  *
@@ -104,6 +104,8 @@
  * nested commands back. All attempts share a random seed, or {@code SPOP} would favor cached
  * members. Scripts are not rehearsed, because loaders have no interpreter; the command that has
  * missed is, so a script parks once for each read that its declared keys do not cover.
+ *
+ * <p>A request also parks while {@code Divisions} builds the rank tree of its sorted set.
  *
  * <p>What cannot park reads <i>inline</i>, on the thread that runs it, and is counted for {@code
  * INFO}:

@@ -5,6 +5,7 @@ import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.WallClock;
+import dev.logkv.server.rank.RankCache;
 import dev.logkv.server.spi.Cluster;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,7 +37,8 @@ public record Node(
         BusyScripts busyScripts,
         Pause pause,
         StaleReads staleReads,
-        Ticker ticker) {
+        Ticker ticker,
+        RankCache ranks) {
 
     public static Node create(
             ScheduledExecutorService loop,
@@ -73,6 +75,7 @@ public record Node(
                 new BusyScripts(),
                 new Pause(loop),
                 new StaleReads(),
-                new Ticker(loop));
+                new Ticker(loop),
+                new RankCache(limits.rankBytesMax()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.server.spi;
 
 import dev.logkv.LogKV;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,14 @@ public interface Replica extends Committer {
         return () -> 0;
     }
 
+    /**
+     * Reports the commits from now on to an observer. A commit that may already be in progress is
+     * reported at once, without its changes. Returns false if this is not supported.
+     */
+    default boolean observe(Observer observer) {
+        return false;
+    }
+
     /** Returns null if the shard never splits. */
     default @Nullable Splitting splitting() {
         return null;
@@ -76,6 +85,15 @@ public interface Replica extends Committer {
      *     clocks of most nodes were set back
      */
     record Lead(long epoch, long millis) {}
+
+    /** Learns of the commits that are applied to the store, on the thread that applies them. */
+    interface Observer {
+        /** The changes become the store's next write after a sequence number. */
+        void beforeApply(long sequence, List<Effects.Changes> changes);
+
+        /** The store has not accepted the changes that were reported last. */
+        void applyFailed();
+    }
 
     /** How a {@link #catchUp} has ended. */
     enum Freshness {

@@ -33,8 +33,25 @@ public final class Overlay {
         }
     }
 
+    /** State outside the overlay that is derived from its data, and is rolled back with it. */
+    public interface Journal {
+        /** Returns a number that increases with every change of that state. */
+        long position();
+
+        void rollBackTo(long position);
+
+        /** Discards its records, because the outermost savepoint has closed. */
+        void endRequest();
+    }
+
     private record Savepoint(
-            int undoCount, long serial, long bytes, boolean grows, long spilled, int newIdCount) {}
+            int undoCount,
+            long serial,
+            long bytes,
+            boolean grows,
+            long spilled,
+            int newIdCount,
+            long journaled) {}
 
     private static final int EARLY_OVERFLOW_WRITES = 1 << 17;
 
@@ -47,6 +64,7 @@ public final class Overlay {
     private final ArrayList<Long> newIds = new ArrayList<>();
 
     private @Nullable LogKV store;
+    private @Nullable Journal journal;
 
     private @Nullable SharedSnapshot snapshot;
     private long serial;
@@ -89,6 +107,15 @@ public final class Overlay {
 
     public Budget budget() {
         return budget;
+    }
+
+    public void setJournal(Journal newJournal) {
+        journal = newJournal;
+    }
+
+    /** Returns the sequence number of the round's snapshot, or 0 if it has none. */
+    public long sequence() {
+        return snapshot == null ? 0 : snapshot.get().sequence();
     }
 
     /** Makes the current round read from a snapshot, because another thread changes the store. */
@@ -234,7 +261,15 @@ public final class Overlay {
             newIds.clear();
         }
         long spilled = spiller == null ? 0 : spiller.target().position();
-        savepoints.add(new Savepoint(undoLog.size(), serial, bytes, grows, spilled, newIds.size()));
+        savepoints.add(
+                new Savepoint(
+                        undoLog.size(),
+                        serial,
+                        bytes,
+                        grows,
+                        spilled,
+                        newIds.size(),
+                        journal == null ? 0 : journal.position()));
         budget.begin(savepoints.size() == 1);
     }
 
@@ -250,11 +285,16 @@ public final class Overlay {
                     .removeIf(undo -> undo.restoresStateSince(outer));
         }
         savepoints.removeLast(); // only now, since the caller rolls it back after a failure
+        endJournal();
     }
 
     /** Closes the innermost savepoint and undoes its writes. */
     public void rollBack() {
         Savepoint closed = savepoints.removeLast();
+        if (journal != null) {
+            journal.rollBackTo(closed.journaled());
+        }
+        endJournal();
         while (undoLog.size() > closed.undoCount()) {
             undoLog.getLast().apply();
             undoLog.removeLast(); // after a failure, the enclosing savepoint tries again
@@ -266,6 +306,12 @@ public final class Overlay {
             forgetReads();
             markReset();
             spiller.target().undoTo(closed.spilled());
+        }
+    }
+
+    private void endJournal() {
+        if (journal != null && savepoints.isEmpty()) {
+            journal.endRequest();
         }
     }
 

@@ -8,6 +8,7 @@ import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.testkit.RespClient;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests layout 2's rank tree and undo records, in a golden store that {@link #main} has written.
+ * Only releases up to 0.4.0 store the tree.
  */
 class LargeKeyLayoutTest {
     private static final int MEMBERS = 2000;
@@ -65,6 +67,16 @@ class LargeKeyLayoutTest {
                 var client = new RespClient(server.address())) {
             IntStream.range(0, MEMBERS).forEach(i -> client.send("ZRANK", "z", "m" + i));
             IntStream.range(0, MEMBERS).forEach(i -> assertThat(client.read()).isEqualTo(":" + i));
+
+            client.run("ZADD z -1 m1000");
+            assertThat(client.run("ZRANK z m950")).isEqualTo(":951");
+        }
+
+        // An earlier release must not find the outdated tree.
+        try (LogKV store = LogKV.open(directory)) {
+            assertThat(store.bucket(Layout.ELEMENTS).last().key()[Long.BYTES]).isZero();
+            var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), null, 0);
+            assertThat(keyspace.database(0).peek(Text.bytes("z")).body()).isEmpty();
         }
     }
 }

@@ -34,6 +34,7 @@ public final class FakeReplica implements Replica {
     private final AtomicLong commits = new AtomicLong();
     private volatile boolean leads = true;
     private volatile boolean holds;
+    private volatile Observer observer;
     private volatile SlotRange slots;
     private volatile CompletableFuture<Boolean> writes = CompletableFuture.completedFuture(true);
     private volatile CompletableFuture<String> writer = new CompletableFuture<>();
@@ -120,7 +121,27 @@ public final class FakeReplica implements Replica {
 
     /** Changes the store, as the entry of another leader does. */
     public synchronized void apply(Effects effects) {
+        announce(effects);
+        write(effects);
+    }
+
+    /** The first half of {@link #apply}. */
+    public void announce(Effects effects) {
+        if (observer != null && !effects.buckets().isEmpty()) {
+            effects.buckets().forEach(changes -> store.bucket(changes.bucket()));
+            observer.beforeApply(store.stats().sequence(), effects.buckets());
+        }
+    }
+
+    /** The second half of {@link #apply}. */
+    public void write(Effects effects) {
         committer.commit(effects).join();
+    }
+
+    @Override
+    public boolean observe(Observer newObserver) {
+        observer = newObserver;
+        return true;
     }
 
     @Override

@@ -10,6 +10,8 @@ import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.rank.RankCache;
+import dev.logkv.server.rank.RankIndex;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
@@ -63,6 +65,7 @@ final class CountedRounds implements AutoCloseable {
     private double bytes;
 
     CountedRounds() {
+        keyspace.setRanks(new RankIndex(new RankCache(1 << 24), overlay));
         HashCommands.declare(table);
         ListCommands.declare(table);
         SetCommands.declare(table);

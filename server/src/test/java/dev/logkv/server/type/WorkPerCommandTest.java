@@ -67,17 +67,17 @@ class WorkPerCommandTest {
     }
 
     @Test
-    void sortedSet_ranksOfARound_shareTheNodes() {
+    void sortedSet_ranks_addNoReadsAndNoWrites() {
         IntFunction<String> rank = i -> "ZREVRANK z " + member(scattered(i));
         fill(SIZE, i -> "ZADD z " + i + " " + member(i));
         fill(1, _ -> "ZRANK z " + member(SIZE / 2));
         fill(SIZE, rank);
 
-        expect(rank, new Work(6, 0, 0, 0, 0), new Work(3.11, 0, 0, 0, 0));
+        expect(rank, new Work(2, 0, 0, 0, 0), new Work(2, 0, 0, 0, 0));
         expect(
                 i -> "ZINCRBY z " + scattered(i) / 2 + " " + member(3 * i),
-                new Work(8.08, 0, 0, 9.03, 1263),
-                new Work(1.97, 0, 0, 3.96, 474));
+                new Work(2, 0, 0, 4, 120),
+                new Work(1.01, 0, 0, 3.01, 100));
     }
 
     @Test

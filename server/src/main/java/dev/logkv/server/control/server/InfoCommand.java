@@ -31,6 +31,7 @@ import dev.logkv.server.measure.Statistics.Gauge;
 import dev.logkv.server.node.PubSub;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.node.Tracking;
+import dev.logkv.server.rank.RankCache;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.script.Scripts;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class InfoCommand {
 
     private final Clients clients;
     private final Tracking tracking;
+    private final RankCache ranks;
     private final PubSub pubSub;
     private final CommandTable commands;
     private final @Nullable Scripts scripts;
@@ -85,6 +87,7 @@ public final class InfoCommand {
             Statistics statistics,
             Clients clients,
             Tracking tracking,
+            RankCache ranks,
             PubSub pubSub,
             CommandTable commands,
             @Nullable Scripts scripts,
@@ -92,6 +95,7 @@ public final class InfoCommand {
             Deployment deployment) {
         this.clients = clients;
         this.tracking = tracking;
+        this.ranks = ranks;
         this.pubSub = pubSub;
         this.commands = commands;
         this.scripts = scripts;
@@ -183,6 +187,7 @@ public final class InfoCommand {
                 String.format(Locale.ROOT, "%.2f%%", 100.0 * used / samples.heapBytesMax()));
         ProcessUsage.memory(report);
         report.add("mem_clients_normal", clients.bufferedBytes());
+        report.add("mem_rank_trees", ranks.bytes());
         report.addBytes("heap_max", Runtime.getRuntime().maxMemory());
         report.addBytes("used_memory_lua", scripts == null ? 0 : scripts.usedBytes());
         report.add("used_memory_vm_functions", scripts == null ? 0 : scripts.functionBytes());

@@ -1,6 +1,7 @@
 package dev.logkv.server.type.zset;
 
 import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.rank.KeyRanks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ final class Ranks {
 
     Ranks(SortedSetValue set) {
         this.set = set;
-        keys = new KeyRanks(set.item());
+        keys = set.item().ranks();
     }
 
     /**
@@ -38,28 +39,23 @@ final class Ranks {
     long count(Bound min, Bound max) {
         Bound from = withScore(min);
         Bound to = withScore(max);
-        if (from != null && to != null && isCheap(from, false) && isCheap(to, true)) {
-            return Math.max(0, countTo(to, true) - countTo(from, false));
-        }
-        long count = set.walk(Selection.between(min, max, false), _ -> {});
-        prepare(from, false, count);
-        prepare(to, true, count);
-        return count;
+        return from != null && to != null
+                ? Math.max(0, countTo(to, true) - countTo(from, false))
+                : set.walk(Selection.between(min, max, false), _ -> {});
     }
 
     /** Returns an equivalent selection, without an offset if that is faster. */
     Selection seek(Selection selection) {
         boolean reversed = selection.reversed();
-        if (!isEnd(selection.start(), reversed)
-                && selection.offset() <= KeyRanks.stepsMax(set.item())) {
+        if (!isEnd(selection.start(), reversed) && selection.offset() <= keys.stepsMax()) {
             return selection;
         }
         Bound start = withScore(selection.start());
         if (selection.offset() >= set.size()) {
             return selection.slice(0, 0);
         }
-        prepare(start, reversed, selection.offset());
-        if (start == null || withScore(selection.end()) == null || !isCheap(start, reversed)) {
+
+        if (start == null || withScore(selection.end()) == null) {
             return selection;
         }
         long rank =
@@ -85,16 +81,6 @@ final class Ranks {
         }
         long tied = rank - keys.countBefore(keyOf(bound, false));
         return Bound.at(set.first(Selection.from(bound, false).slice(tied, 1)), false);
-    }
-
-    private boolean isCheap(Bound bound, boolean upper) {
-        return isEnd(bound, upper) || keys.isCheap(keyOf(bound, upper));
-    }
-
-    private void prepare(@Nullable Bound bound, boolean upper, long steps) {
-        if (bound != null && !isCheap(bound, upper)) {
-            keys.prepare(keyOf(bound, upper), steps);
-        }
     }
 
     /** Returns null for a lexicographic bound among different scores, where it has no rank. */

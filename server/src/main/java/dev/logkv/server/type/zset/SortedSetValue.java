@@ -4,6 +4,7 @@ import dev.logkv.Range;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.rank.KeyRanks;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.member.InlineMembers;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * A sorted set: a member table whose values are scores. An inline one is kept in order, and a large
- * one has a {@link ScoreIndex} and may have a {@link RankTree}. A score of -0 is stored as 0.
+ * one has a {@link ScoreIndex}. A score of -0 is stored as 0.
  */
 public final class SortedSetValue extends MemberTable {
 
@@ -30,6 +31,9 @@ public final class SortedSetValue extends MemberTable {
 
     /** A removal of up to this many members of a large set needs no second pass. */
     private static final int REMEMBERED_KEYS_MAX = 64;
+
+    /** The first byte of the elements of a stored rank tree. On disk: never renumber. */
+    private static final byte STORED_TREE = 3;
 
     /** Wraps a key that is a sorted set or absent. */
     public SortedSetValue(Item item) {
@@ -66,7 +70,8 @@ public final class SortedSetValue extends MemberTable {
             members().put(name, encode(newScore));
             item.scores().delete(from);
             item.scores().put(to, Bytes.EMPTY);
-            RankTree.move(item, from, to);
+            countKey(to, 1);
+            countKey(from, -1);
         }
     }
 
@@ -194,7 +199,7 @@ public final class SortedSetValue extends MemberTable {
         members().put(name, value);
         byte[] key = ScoreIndex.key(decode(value), name);
         item.scores().put(key, Bytes.EMPTY);
-        RankTree.count(item, key, 1);
+        countKey(key, 1);
     }
 
     @Override
@@ -203,19 +208,32 @@ public final class SortedSetValue extends MemberTable {
         if (value != null) {
             byte[] key = ScoreIndex.key(decode(value), name);
             item.scores().delete(key);
-            RankTree.count(item, key, -1);
+            countKey(key, -1);
         }
         return value != null;
     }
 
     /** Removes the member of an index key, which the caller deletes. */
     private void removeUnindexed(byte[] key) {
-        RankTree.count(item, key, -1);
+        countKey(key, -1);
         removeUnlinked(ScoreIndex.nameOf(key));
     }
 
+    /**
+     * Counts a key that has entered the score index (1), or has left it (-1). The first change
+     * deletes any rank tree that an earlier release has stored, because such a release would trust
+     * its counts.
+     */
+    private void countKey(byte[] key, int change) {
+        if (item.body().length > 0) {
+            item.elements().deleteLargeRange(Range.prefix(new byte[] {STORED_TREE}));
+            item.setBody(Bytes.EMPTY);
+        }
+        item.countScore(key, change);
+    }
+
     private long stepsMax() {
-        return item.isInline() ? size() : KeyRanks.stepsMax(item);
+        return item.isInline() ? size() : item.ranks().stepsMax();
     }
 
     /** Estimates the bytes that it takes to copy a member, or to remove it as part of a range. */

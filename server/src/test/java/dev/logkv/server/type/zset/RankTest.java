@@ -2,9 +2,7 @@ package dev.logkv.server.type.zset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.testing.TestServer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests ranks, counts and offsets in sets that are large enough for a {@link RankTree}. */
+/** Tests ranks, counts and offsets in sets that are large enough for a rank tree. */
 @Tag("slow")
 class RankTest {
     @RegisterExtension final TestServer server = new TestServer();
@@ -25,7 +23,7 @@ class RankTest {
     private final Random random = new Random(1);
     private int serial;
 
-    /** With one score, the lexicographic commands are defined. The last size needs three levels. */
+    /** With one score, the lexicographic commands are defined. */
     @ParameterizedTest
     @CsvSource({"3000, 1", "3000, 20", "40000, 1000000"})
     @Tag("long")
@@ -35,7 +33,8 @@ class RankTest {
             query(scores == 1);
             change(scores);
         }
-        assertThat(server.entries("redis.elements")).isGreaterThan(server.entries("redis.scores"));
+        server.restart();
+        query(scores == 1);
 
         server.expect("COPY z copy", ":1");
         server.expect("RENAME copy z", "+OK");
@@ -73,36 +72,22 @@ class RankTest {
     @Test
     void queue_usedAtItsEnds_getsNoTree() {
         add(3000, 1_000_000);
-        long elements = server.elements();
 
         server.run("ZRANGE z 100 200");
         server.run("ZRANGE z -200 -100");
         server.run("ZCOUNT z 500000 510000");
-        server.run("ZRANK z " + name(2900));
 
-        assertThat(server.elements()).isEqualTo(elements);
-        assertThat(server.store().bucket("redis.state").get(Text.bytes("layout"))[11]).isOne();
+        assertThat(server.run("INFO memory")).contains("mem_rank_trees:0\r");
     }
 
     @Test
-    void rank_afterTheFirstQuery_readsFewEntries() {
+    void rank_storesNothing() {
         add(6000, 1_000_000);
-        // No query builds the tree during a write stall, whose end a write awaits.
-        server.store().flush();
-        server.expect("ZREM z absent", ":0");
+        long sequence = server.store().stats().sequence();
+
         server.expect("ZRANK z " + name(2900), ":2900");
 
-        var overlay = new Overlay(server.store(), Long.MAX_VALUE);
-        overlay.begin();
-        overlay.budget().limitReads(30);
-        var set =
-                new SortedSetValue(
-                        new Keyspace(overlay, null, 0).database(0).peek(Text.bytes("z")));
-
-        assertThat(set.rank(model.get(2000))).isEqualTo(2000);
-        overlay.budget().limitReads(2); // its leaf has a key list now
-        assertThat(set.rank(model.get(2000))).isEqualTo(2000);
-        overlay.drain();
+        assertThat(server.store().stats().sequence()).isEqualTo(sequence);
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.logkv.tests.cluster.history.Operation;
 import dev.logkv.tests.cluster.workload.Workload;
 import java.io.IOException;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +36,7 @@ class UpgradeTest {
 
     @RegisterExtension final TestCluster cluster = new TestCluster(release::newHost);
 
+    private final SplittableRandom random = new SplittableRandom(Effort.seed(1));
     private Workload workload;
     private int shards;
 
@@ -200,6 +202,32 @@ class UpgradeTest {
         }
         awaitWrites();
         workload.quietly(() -> workload.awaitFollowers(UpgradeTest::canBeCurrent));
+        checkRanks();
+    }
+
+    /** Changes a sorted set of shard 0, whose rank tree only the earlier release stores. */
+    private void checkRanks() {
+        var changes = new StringBuilder("ZADD b");
+        for (int i = 0; i < 1000; i++) {
+            changes.append(' ')
+                    .append(random.nextInt(500))
+                    .append(" m")
+                    .append(random.nextInt(3000));
+        }
+        Await.until(() -> assertThat(cluster.leader(0).run(changes.toString())).startsWith(":"));
+        cluster.nodes().forEach(node -> Await.until(() -> assertRanks(node)));
+    }
+
+    private static void assertRanks(TestNode node) {
+        try (RespClient connection = node.connect()) {
+            connection.run("READONLY");
+            String all = connection.run("ZRANGE b 0 -1");
+            assertThat(all).startsWith("[m");
+            String[] members = all.substring(1, all.length() - 1).split(", ", -1);
+            for (int rank = members.length / 2; rank < members.length; rank += 200) {
+                assertThat(connection.call("ZRANK", "b", members[rank])).isEqualTo(":" + rank);
+            }
+        }
     }
 
     /** An earlier release may neither ask for a read index nor answer such a request. */

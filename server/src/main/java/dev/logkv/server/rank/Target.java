@@ -1,0 +1,16 @@
+package dev.logkv.server.rank;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a query seeks in a score index: the rank of a key, or the key at a rank.
+ *
+ * @param key has at least the eight bytes of a score, and need not exist; null if a rank is given
+ */
+@SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
+record Target(byte @Nullable [] key, long rank) {
+    boolean isSameAs(Target other) {
+        return rank == other.rank && Arrays.equals(key, other.key);
+    }
+}

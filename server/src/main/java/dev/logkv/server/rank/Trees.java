@@ -1,0 +1,74 @@
+package dev.logkv.server.rank;
+
+import dev.logkv.Range;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/** The rank trees of one store, by the ids of their sets. Thread-safe. */
+final class Trees {
+    /** Counting more changes at once would delay the lane. */
+    private static final int CHANGE_BYTES_MAX = 8 << 20;
+
+    private final RankCache cache;
+    private final NavigableMap<Long, RankTree> byId = new ConcurrentSkipListMap<>();
+
+    Trees(RankCache cache) {
+        this.cache = cache;
+    }
+
+    /** Returns the id with which a key of the scores bucket begins. A bound may be shorter. */
+    static long idOf(byte[] key) {
+        return ByteBuffer.wrap(Arrays.copyOf(key, Long.BYTES)).getLong();
+    }
+
+    /** Returns the limit for a request's journal, and for a follower's queue of changes. */
+    long changeBytesMax() {
+        return Math.min(CHANGE_BYTES_MAX, cache.bytesMax() / 4);
+    }
+
+    boolean isEmpty() {
+        return byId.isEmpty();
+    }
+
+    @Nullable RankTree get(long id) {
+        return isEmpty() ? null : byId.get(id);
+    }
+
+    RankTree add(long id) {
+        synchronized (cache) {
+            var tree = new RankTree(cache, dropped -> byId.remove(id, dropped));
+            byId.put(id, tree);
+            return tree;
+        }
+    }
+
+    /** Like {@link RankTree#find}, but returns the whole set if no tree can be used. */
+    Span find(KeyRanks set, Target target, long versionMax) {
+        RankTree tree = get(set.id());
+        Span span = tree == null ? null : tree.find(target, versionMax);
+        return span == null ? Span.whole(set.size()) : span;
+    }
+
+    /** Returns the trees of the sets that can have keys in a range of the scores bucket. */
+    Collection<RankTree> in(Range range) {
+        byte[] from = range.from();
+        byte[] to = range.to();
+        NavigableMap<Long, RankTree> rest = byId.tailMap(from == null ? 0 : idOf(from), true);
+        return (to == null ? rest : rest.headMap(idOf(to), to.length > Long.BYTES)).values();
+    }
+
+    void drop(Range range) {
+        in(range).forEach(RankTree::drop);
+    }
+
+    void drop(long id) {
+        RankTree tree = get(id);
+        if (tree != null) {
+            tree.drop();
+        }
+    }
+}
