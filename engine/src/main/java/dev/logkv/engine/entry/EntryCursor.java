@@ -1,5 +1,7 @@
 package dev.logkv.engine.entry;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * An internal iterator over the operations of one source within a {@link KeyRange}. It returns them
  * in internal order: by bucket, by unsigned key bytes, and then from the newest version to the
@@ -20,4 +22,12 @@ public interface EntryCursor {
 
     /** Returns the sequence number of the current operation. */
     long sequence();
+
+    /**
+     * Returns the stretch of the current operation, or null. It is valid until the cursor is moved
+     * by one of its own methods.
+     */
+    default @Nullable Stretch stretch() {
+        return null;
+    }
 }

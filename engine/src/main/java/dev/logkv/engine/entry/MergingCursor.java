@@ -97,7 +97,7 @@ public final class MergingCursor implements EntryCursor {
                     sources[i] = null;
                     continue;
                 }
-                source.operation = cursor.operation();
+                source.enter();
                 source.load();
                 if (i > 0 && reached.isAheadOf(source.operation, reversed)) {
                     reached = BucketKey.boundBefore(source.operation, reversed);
@@ -133,7 +133,7 @@ public final class MergingCursor implements EntryCursor {
 
     private void start() {
         for (Source source : sources) {
-            if (source != null && advance(source)) {
+            if (source != null && leaveStretch(source)) {
                 source.load();
                 heap[size++] = source;
             }
@@ -142,11 +142,13 @@ public final class MergingCursor implements EntryCursor {
     }
 
     private boolean advance(Source source) {
+        Stretch stretch = source.stretch;
+        return (stretch != null && stretch.step()) || leaveStretch(source);
+    }
+
+    private boolean leaveStretch(Source source) {
         if (source.cursor.next()) {
-            Operation operation = source.cursor.operation();
-            if (source.operation != operation) { // rarely; a store costs a GC write barrier
-                source.operation = operation;
-            }
+            source.enter();
             return true;
         }
         sources[source.index] = null;
@@ -232,12 +234,19 @@ public final class MergingCursor implements EntryCursor {
         /** The current operation; empty before the first step. */
         private Operation operation = UNSTARTED;
 
+        private @Nullable Stretch stretch;
         private int bucket;
         private long prefix;
 
         Source(EntryCursor cursor, int index) {
             this.cursor = cursor;
             this.index = index;
+        }
+
+        /** Follows a move of the cursor itself. */
+        void enter() {
+            operation = cursor.operation();
+            stretch = cursor.stretch();
         }
 
         /**

@@ -4,13 +4,14 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.entry.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Scans a key range of a memtable's B+tree. It returns one operation per key: the newest that the
  * reader sees, or one that is too new if the reader sees none. Not thread-safe.
  */
-final class TreeCursor implements SkippingCursor {
+final class TreeCursor implements SkippingCursor, Stretch {
 
     private final EntryTable entries;
     private final VersionIndex versions;
@@ -84,6 +85,21 @@ final class TreeCursor implements SkippingCursor {
             descend(0, start);
         }
         return show();
+    }
+
+    @Override
+    public Stretch stretch() {
+        return this;
+    }
+
+    @Override
+    public boolean step() {
+        if ((leafStop - indexes[leafLevel]) * step <= 1) {
+            return false;
+        }
+        indexes[leafLevel] += step;
+        read();
+        return true;
     }
 
     @Override
@@ -175,6 +191,11 @@ final class TreeCursor implements SkippingCursor {
                 return false;
             }
         }
+        read();
+        return true;
+    }
+
+    private void read() {
         KeyNode leaf = path[leafLevel];
         int index = indexes[leafLevel];
         if (batchLeft-- == 0) {
@@ -186,7 +207,6 @@ final class TreeCursor implements SkippingCursor {
             number = visible < 0 ? number : visible;
         }
         entries.readWithValue(number, operation);
-        return true;
     }
 
     private boolean nextLeaf() {

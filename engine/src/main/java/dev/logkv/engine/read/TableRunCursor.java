@@ -7,6 +7,7 @@ import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.entry.Stretch;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import java.lang.foreign.Arena;
@@ -228,6 +229,11 @@ final class TableRunCursor implements SkippingCursor {
     public long sequence() {
         TableCursor cursor = current;
         return cursor != null ? cursor.sequence() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public @Nullable Stretch stretch() {
+        return current;
     }
 
     private Barrier barrier() {

@@ -174,11 +174,16 @@ final class BlockCursor {
 
     /** Moves forwards to the next entry; returns false if there is none. */
     boolean next() {
-        if (low == high) {
-            return false;
-        }
-        if (!isInWindow(low)) {
+        if (low < high && !isInWindow(low)) {
             slide(low, Math.min(high, low + windowEntries));
+        }
+        return nextInWindow();
+    }
+
+    /** Like {@link #next} after an entry, but also returns false at the end of the window. */
+    boolean nextInWindow() {
+        if (low >= Math.min(high, windowHigh)) {
+            return false;
         }
         low++;
         moveTo(next);
@@ -188,11 +193,16 @@ final class BlockCursor {
 
     /** Moves backwards to the previous entry; returns false if there is none. */
     boolean previous() {
-        if (low == high) {
-            return false;
-        }
-        if (!isInWindow(high - 1)) {
+        if (low < high && !isInWindow(high - 1)) {
             slide(Math.max(low, high - windowEntries), high);
+        }
+        return previousInWindow();
+    }
+
+    /** Like {@link #previous} after an entry, but also returns false at the start of the window. */
+    boolean previousInWindow() {
+        if (high <= Math.max(low, windowLow)) {
+            return false;
         }
         moveTo(offset(--high));
         return true;

@@ -4,6 +4,7 @@ import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.entry.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The index is searched only for the starting bound. The other bound is compared with each block
  * that the cursor reaches, so a short scan does not pay for a second search.
  */
-public final class TableCursor implements EntryCursor {
+public final class TableCursor implements EntryCursor, Stretch {
 
     /**
      * A scan reads this many blocks after a seek like a get does. It then counts as long: it reads
@@ -89,6 +90,16 @@ public final class TableCursor implements EntryCursor {
             }
             enter();
         }
+    }
+
+    @Override
+    public Stretch stretch() {
+        return this;
+    }
+
+    @Override
+    public boolean step() {
+        return reversed ? entries.previousInWindow() : entries.nextInWindow();
     }
 
     /** Returns whether the next block is in the range, and records if the range ends in it. */
