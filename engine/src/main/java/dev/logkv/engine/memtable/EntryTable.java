@@ -6,6 +6,7 @@ import dev.logkv.engine.codec.ReadSink;
 import dev.logkv.engine.entry.LogVerifier;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +83,8 @@ final class EntryTable {
      * @param numbers ascending; the caller reads no other entry after the first of them
      */
     void verifyKeysOnce(int[] numbers) {
-        for (int number : numbers) {
-            verify(number, false);
+        for (int i = 0; verifier != null && i < numbers.length; i++) {
+            verify(numbers[i], false);
         }
         verifiedFrom = numbers[0];
     }
@@ -95,6 +96,17 @@ final class EntryTable {
     /** Returns the operation of an entry, in an object that the next call reuses. */
     Operation peek(int number) {
         return read(number, probe);
+    }
+
+    /** Copies consecutive entries in one access, for {@link MemtableLayout} to decode. */
+    void copy(int from, long[] target, int count) {
+        MemorySegment.copy(
+                entries,
+                ValueLayout.JAVA_LONG,
+                (long) from * MemtableLayout.ENTRY_BYTES,
+                target,
+                0,
+                count);
     }
 
     /** Returns the number of the previous entry on the same key, or -1. */

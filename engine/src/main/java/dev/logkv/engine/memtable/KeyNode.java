@@ -29,6 +29,14 @@ final class KeyNode {
     /** Approximate heap bytes of a node without slots, and its parent's reference. */
     private static final int OBJECT_BYTES = 96;
 
+    /**
+     * A leaf's first seeks compare five keys in the log each, instead of reading all for its slots.
+     */
+    private static final int PLAIN_SEARCHES_MAX = 2;
+
+    /** The number of such seeks so far. A lost update is harmless. */
+    private byte plainSearches;
+
     /** Null until the slots have their key bytes. Racing threads store the same values. */
     private volatile byte @Nullable [] prefix;
 
@@ -54,14 +62,14 @@ final class KeyNode {
         this.newest = newest;
     }
 
-    /**
-     * @param slots entry numbers in key order; the array is kept
-     */
-    static KeyNode of(long[] slots, KeyNode @Nullable [] children) {
+    /** Creates a node for a range of entry numbers, which are in key order. */
+    static KeyNode of(int[] numbers, int from, int to, KeyNode @Nullable [] children) {
+        long[] slots = new long[to - from];
         int newest = 0;
         int keys = 0;
         for (int i = 0; i < slots.length; i++) {
-            newest = Math.max(newest, children == null ? (int) slots[i] : children[i].newest);
+            slots[i] = numbers[from + i];
+            newest = Math.max(newest, children == null ? numbers[from + i] : children[i].newest);
             keys += children == null ? 1 : children[i].keys;
         }
         return new KeyNode(slots, children, newest, keys);
@@ -178,8 +186,21 @@ final class KeyNode {
 
     /** Returns how many keys of this leaf are before a key. */
     int countBefore(byte[] key, EntryTable entries) {
-        int index = search(key, entries);
-        return index < 0 ? ~index : index;
+        if (prefix != null || plainSearches++ >= PLAIN_SEARCHES_MAX) {
+            int index = search(key, entries);
+            return index < 0 ? ~index : index;
+        }
+        int low = 0;
+        for (int high = slots.length; low < high; ) {
+            int middle = (low + high) >>> 1;
+            Operation other = entries.peek(number(middle));
+            if (Keys.compare(other.bytes(), other.keyOffset(), other.keyBytes(), key) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** Returns the index of the child to which a key belongs. */

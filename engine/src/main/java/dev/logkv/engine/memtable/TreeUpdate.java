@@ -17,6 +17,12 @@ final class TreeUpdate {
     /** The upper fence of the last node of each level. */
     private static final int NO_FENCE = -1;
 
+    /**
+     * Entries are read in bulk, because a first scan runs unoptimized code, whose accesses are
+     * slow.
+     */
+    private static final int COPIED_ENTRIES = 64;
+
     private final EntryTable entries;
 
     /** Entry numbers in key order, one per key, all newer than the tree. */
@@ -45,11 +51,12 @@ final class TreeUpdate {
     private int keepNewest(int[] numbers) {
         int first = numbers[0];
         BitSet replaced = new BitSet();
-        for (int number : numbers) {
-            int older = entries.previous(number);
-            if (older >= first) {
-                replaced.set(older - first);
-            }
+        long[] copy = new long[Math.min(COPIED_ENTRIES, numbers.length)];
+        for (int from = 0; from < numbers.length; ) {
+            from = markReplaced(numbers, from, copy, replaced);
+        }
+        if (replaced.isEmpty()) {
+            return numbers.length;
         }
         int size = 0;
         for (int number : numbers) {
@@ -60,11 +67,29 @@ final class TreeUpdate {
         return size;
     }
 
+    /**
+     * Reads as many of the batch's entries as one copy covers, starting at an index, and marks
+     * their previous versions as replaced. Returns the index of the first entry that it has not
+     * read.
+     */
+    private int markReplaced(int[] numbers, int from, long[] copy, BitSet replaced) {
+        int start = numbers[from];
+        entries.copy(start, copy, Math.min(copy.length, numbers[numbers.length - 1] - start + 1));
+        int index = from;
+        for (; index < numbers.length && numbers[index] - start < copy.length; index++) {
+            int older = (int) MemtableLayout.previousLinkOf(copy[numbers[index] - start]) - 1;
+            if (older >= numbers[0]) {
+                replaced.set(older - numbers[0]);
+            }
+        }
+        return index;
+    }
+
     /** Returns the root of the updated tree. */
     KeyNode applyTo(@Nullable KeyNode root) {
         KeyNode[] level;
         if (root == null) {
-            level = build(batchSize, i -> batch[i], null);
+            level = build(batch, batchSize, null);
         } else {
             loadKey();
             level = insert(root, NO_FENCE);
@@ -155,16 +180,18 @@ final class TreeUpdate {
 
     /** Divides entries evenly among as few nodes as possible. */
     private KeyNode[] build(int count, IntUnaryOperator numberAt, KeyNode @Nullable [] children) {
+        int[] numbers = new int[count];
+        Arrays.setAll(numbers, numberAt);
+        return build(numbers, count, children);
+    }
+
+    private KeyNode[] build(int[] numbers, int count, KeyNode @Nullable [] children) {
         KeyNode[] nodes = new KeyNode[Math.ceilDiv(count, KeyNode.SLOTS_MAX)];
         int from = 0;
         for (int i = 0; i < nodes.length; i++) {
             int to = (int) ((i + 1L) * count / nodes.length);
-            long[] slots = new long[to - from];
-            for (int slot = 0; slot < slots.length; slot++) {
-                slots[slot] = numberAt.applyAsInt(from + slot);
-            }
             KeyNode[] part = children == null ? null : Arrays.copyOfRange(children, from, to);
-            nodes[i] = KeyNode.of(slots, part);
+            nodes[i] = KeyNode.of(numbers, from, to, part);
             from = to;
         }
         return counted(nodes);

@@ -6,26 +6,35 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The background task that sorts the memtables' new entries in the buckets that have been scanned,
- * so that a scan after a burst of writes has few left to sort. Thread-safe.
+ * The background task that sorts the memtables' new entries in the buckets that are being scanned,
+ * so that the next scan has few left to sort. It stops for a bucket when the scans have stopped,
+ * because a flush does not use that order. Thread-safe.
  */
 public final class ScanSorter implements Task {
 
     /** Smaller batches would copy most of a memtable's tree more often. */
     static final int UNSORTED_MAX = 1 << 14;
 
+    /** Each scan has its bucket sorted ahead during this many more of the store's operations. */
+    static final int CREDIT_PER_SCAN = 1 << 15;
+
+    /** The most operations that are sorted ahead after the last scan. */
+    static final int CREDIT_MAX = 1 << 19;
+
     /** Buckets whose ids differ by a multiple of this count as one. Ids are never reused. */
-    private static final int SLOTS = 1 << 10;
+    private static final int SLOTS = 1 << 8;
 
     private final ReadState state;
     private final Signal signal;
 
-    /** Races only delay a sort. */
-    private final boolean[] scanned = new boolean[SLOTS];
+    /** The sequence number up to which each bucket is sorted ahead. Races only delay a sort. */
+    private final long[] sortsUntil = new long[SLOTS];
 
-    private volatile boolean isAnyScanned;
+    /** The highest of those numbers. */
+    private final AtomicLong lastUntil = new AtomicLong();
 
     /** Whether a scan has verified its reads, and so relies on an order of verified keys. */
     private volatile boolean verifies;
@@ -43,17 +52,22 @@ public final class ScanSorter implements Task {
         if (isVerifying && !verifies) {
             verifies = true;
         }
-        // Every store scans its catalog.
-        if (!scanned[bucket & (SLOTS - 1)] && bucket != CatalogLayout.CATALOG_ID) {
-            scanned[bucket & (SLOTS - 1)] = true;
-            isAnyScanned = true;
-            afterWrites();
+        long visible = state.visibleSequence();
+        long known = sortsUntil[bucket & (SLOTS - 1)];
+        long until = Math.max(known, visible) + CREDIT_PER_SCAN;
+        // Every store scans its catalog. At the maximum, concurrent scans write no shared memory.
+        if (until <= visible + CREDIT_MAX && bucket != CatalogLayout.CATALOG_ID) {
+            sortsUntil[bucket & (SLOTS - 1)] = until;
+            lastUntil.set(Math.max(until, lastUntil.get()));
+            if (known <= visible) {
+                signal.send();
+            }
         }
     }
 
     /** Wakes this task if it may have work. */
     public void afterWrites() {
-        if (isAnyScanned) {
+        if (state.visibleSequence() < lastUntil.get()) {
             signal.send();
         }
     }
@@ -66,7 +80,7 @@ public final class ScanSorter implements Task {
             long visible = state.visibleSequence();
             for (int i = view.memtables.length - 1; i >= 0; i--) {
                 if (view.memtables[i].sortAhead(
-                        bucket -> scanned[bucket & (SLOTS - 1)],
+                        bucket -> visible < sortsUntil[bucket & (SLOTS - 1)],
                         UNSORTED_MAX,
                         visible,
                         view.verifier(i, verifies))) {

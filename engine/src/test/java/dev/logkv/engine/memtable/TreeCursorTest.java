@@ -55,13 +55,14 @@ class TreeCursorTest {
             }
             KeyRange range = new KeyRange(BUCKET, new byte[] {1, 10}, null, false);
             List<Boolean> usedFirst = new ArrayList<>();
-            for (int scan = 0; scan < 3; scan++) {
+            // The third seek is the first that keeps key bytes in the node.
+            for (int scan = 0; scan < 5; scan++) {
                 verified.clear();
-                var cursor = memtable.scan(range, Long.MAX_VALUE, scan == 0 ? null : verifier);
+                var cursor = memtable.scan(range, Long.MAX_VALUE, scan < 3 ? null : verifier);
                 assertThat(Objects.requireNonNull(cursor).next()).isTrue();
                 usedFirst.add(verified.contains(0));
             }
-            assertThat(usedFirst).containsExactly(false, true, false);
+            assertThat(usedFirst).endsWith(false, true, false);
         }
     }
 

@@ -15,6 +15,7 @@ import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,14 +95,15 @@ class IndexMemoryTest {
 
     /** The key order takes about 11 bytes for each key, which shows whether it has been made. */
     @Test
-    void burstOfWrites_isSortedAheadOnlyInAScannedBucket() {
+    void burstOfWrites_isSortedAheadOnlyInABucketThatWasScannedOften() {
         SimulatedStore store =
                 SimulatedStore.open(
                         SimulatedFileSystem.inMemory(), Options.defaults(), 1, new VirtualClock());
         try (LogKV db = store.db()) {
             Bucket scanned = db.bucket("scanned");
             Bucket other = db.bucket("other");
-            assertThat(scanned.first()).isNull();
+            assertThat(other.first()).isNull();
+            IntStream.range(0, 20).forEach(ignored -> assertThat(scanned.first()).isNull());
             for (int i = 0; i < 130_000; i++) {
                 scanned.put(key(i), new byte[16]);
                 other.put(key(i), new byte[16]);
