@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Drainable;
+import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -330,16 +333,29 @@ public final class PeerNetwork implements Closeable {
                 .build();
     }
 
+    /** A message that writes itself, which saves gRPC a copy through a new buffer of 8 KiB. */
+    private static final class Message extends ByteArrayInputStream implements Drainable {
+        Message(byte[] bytes) {
+            super(bytes);
+        }
+
+        @Override
+        public int drainTo(OutputStream target) throws IOException {
+            return (int) transferTo(target);
+        }
+    }
+
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] message) {
-            return new ByteArrayInputStream(message);
+            return new Message(message);
         }
 
         @Override
         public byte[] parse(InputStream message) {
             try {
-                return message.readAllBytes();
+                return message.readNBytes(
+                        message instanceof KnownLength ? message.available() : Integer.MAX_VALUE);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

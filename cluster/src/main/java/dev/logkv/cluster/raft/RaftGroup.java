@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * member's belief, and may be stale. Thread-safe.
  */
 public final class RaftGroup {
+    private record Converted(RaftConfiguration source, Configuration configuration) {}
+
     /** The limit for a proposal. A larger one would depose the leader. */
     public static final int ENTRY_BYTES_MAX = (4 << 20) + (256 << 10);
 
@@ -60,6 +62,10 @@ public final class RaftGroup {
 
     private final RaftServer server;
     private final RaftServer.Division division;
+
+    /** The last result of {@link #configuration}, which every round needs. */
+    private volatile @Nullable Converted converted;
+
     private final RaftGroupId id;
     private final RatisStateMachine machine;
     private final Caller caller;
@@ -164,17 +170,26 @@ public final class RaftGroup {
         return division.getInfo().isAlive();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Ratis replaces its immutable object at each change
     public Configuration configuration() {
-        RaftConfiguration configuration = division.getRaftConf();
-        return new Configuration(
-                configuration.getLogEntryIndex(),
-                !configuration.getPreviousPeers().isEmpty(),
-                configuration.getAllPeers().stream().map(Voter::of).toList());
+        RaftConfiguration source = division.getRaftConf();
+        Converted known = converted;
+        if (known == null || known.source() != source) {
+            known =
+                    new Converted(
+                            source,
+                            new Configuration(
+                                    source.getLogEntryIndex(),
+                                    !source.getPreviousPeers().isEmpty(),
+                                    source.getAllPeers().stream().map(Voter::of).toList()));
+            converted = known;
+        }
+        return known.configuration();
     }
 
     /** Returns whether this member's configuration has a single voter. */
     public boolean hasOneVoter() {
-        return division.getRaftConf().getAllPeers().size() == 1;
+        return configuration().voters().size() == 1;
     }
 
     /** Returns the followers of a leader, and none for another member. */
