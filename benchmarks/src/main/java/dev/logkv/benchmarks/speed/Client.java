@@ -21,8 +21,8 @@ final class Client implements Closeable {
     }
 
     /** Sends one pipeline of a command. */
-    void send(Traffic.Command command) throws IOException {
-        for (int i = 0; i < PIPELINE; i++) {
+    void send(Traffic.Command command, int requests) throws IOException {
+        for (int i = 0; i < requests; i++) {
             sent.add(command.next(keyspace));
             connection.send(sent.getLast().words().toArray(String[]::new));
         }

@@ -50,6 +50,8 @@ final class EngineInstance implements Instance {
     /** Each slice of reads begins with these puts, so that the memtable is never empty. */
     private static final int PUTS_BEFORE_READS = 16;
 
+    private static final int SCANS_AFTER_BURST = 8;
+
     private final Setup setup;
     private final Step step;
     private final int operations;
@@ -58,6 +60,8 @@ final class EngineInstance implements Instance {
     private @Nullable Worker worker;
     private long writtenBytes;
     private int puts;
+    private boolean isCompacted;
+    private boolean scansBetweenPuts;
 
     EngineInstance(Setup setup, Step step, int operationsPerSlice) throws IOException {
         this.setup = setup;
@@ -65,6 +69,21 @@ final class EngineInstance implements Instance {
         this.operations = setup.scaled(operationsPerSlice);
         this.entries = setup.scaled(ENTRIES);
         this.directory = setup.sandbox().newDirectory();
+    }
+
+    /** Has the store compacted before it is read, and returns this instance. */
+    EngineInstance compacted() {
+        isCompacted = true;
+        return this;
+    }
+
+    /**
+     * Adds a scan before the first puts and a few after each store's worth, and returns this
+     * instance.
+     */
+    EngineInstance withScans() {
+        scansBetweenPuts = true;
+        return this;
     }
 
     /** Reads get a copy of a store that another process has filled, and has not fully compacted. */
@@ -81,6 +100,13 @@ final class EngineInstance implements Instance {
             worker.run(Step.PUT, entries / PART_OF_NEWER_RUN);
             worker.run(Step.FLUSH, 0);
         }
+        if (isCompacted) {
+            worker.run(Step.COMPACT, 0);
+        }
+        if (scansBetweenPuts) {
+            worker.run(Step.PUT, 1);
+            worker.run(Step.SCAN, 1);
+        }
         settle();
     }
 
@@ -88,8 +114,11 @@ final class EngineInstance implements Instance {
     public int slice() throws IOException {
         if (step == Step.PUT) {
             put(operations);
+            if (scansBetweenPuts && puts % entries < operations) {
+                worker().run(Step.SCAN, SCANS_AFTER_BURST);
+            }
         } else {
-            worker().run(Step.PUT, PUTS_BEFORE_READS);
+            worker().run(Step.PUT, isCompacted ? 0 : PUTS_BEFORE_READS);
             worker().run(step, operations);
         }
         return operations;

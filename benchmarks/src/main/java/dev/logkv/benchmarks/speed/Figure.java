@@ -40,7 +40,7 @@ record Figure(Workload workload, boolean isWarm, Cost cost) {
         var figures = new ArrayList<Figure>();
         for (Cost cost : Cost.values()) {
             // Timing decides whether a fill's last compaction comes before or after its end.
-            if (workload != Workload.PUT || cost != Cost.WRITTEN) {
+            if ((workload != Workload.PUT && workload != Workload.BURST) || cost != Cost.WRITTEN) {
                 figures.add(new Figure(workload, false, cost));
             }
             figures.add(new Figure(workload, true, cost));

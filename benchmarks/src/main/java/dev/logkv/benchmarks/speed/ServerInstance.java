@@ -29,7 +29,6 @@ final class ServerInstance implements Instance {
     private static final String ELECTION_TIMEOUT = "1500ms";
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);
-    private static final int CLIENTS = 4;
 
     private static final Pattern WRITTEN =
             Pattern.compile("(?m)^logkv_(appended|flushed|merged)_bytes_total\\b.* (\\S+)$");
@@ -60,12 +59,12 @@ final class ServerInstance implements Instance {
             target = newServer(SERVER_HEAP);
             target.start();
         }
-        int keys = setup.scaled(traffic.keys() / CLIENTS);
-        for (int i = 0; i < CLIENTS; i++) {
+        int keys = setup.scaled(traffic.keys() / traffic.clients());
+        for (int i = 0; i < traffic.clients(); i++) {
             clients.add(new Client(target.connect(), new Keyspace(i, keys)));
         }
         for (Traffic.Command command : traffic.load()) {
-            run(command, Math.ceilDiv(keys, Client.PIPELINE));
+            run(command, Math.ceilDiv(keys, traffic.pipeline()));
         }
     }
 
@@ -163,7 +162,7 @@ final class ServerInstance implements Instance {
         try {
             for (int i = 0; i < pipelines; i++) {
                 for (Client client : clients) {
-                    client.send(command);
+                    client.send(command, traffic.pipeline());
                 }
                 for (Client client : clients) {
                     client.check();
@@ -175,7 +174,7 @@ final class ServerInstance implements Instance {
             }
             throw e;
         }
-        return pipelines * CLIENTS * Client.PIPELINE;
+        return pipelines * traffic.clients() * traffic.pipeline();
     }
 
     private Server newNode() throws IOException {

@@ -37,8 +37,12 @@ import picocli.CommandLine.Spec;
                   put        a fill of 500,000 entries in random order, and overwrites; turns wait for compactions
                   get, scan  random gets, or seeks that read 50 entries, in four runs and a memtable
                   ycsb       YCSB E on that store, with two more runs
+                  step       the same seeks after a compaction
+                  burst      put, with one scan before the fill, and a few after it and after the overwrites
                   set, mix   a server with a heap of 64 MiB: pipelined SET, or 16 commands on all types
+                  ranks      ZINCRBY and ZREVRANK on that server
                   cluster    pipelined SET and GET on three nodes with one shard
+                  reader     one GET at a time on those nodes
                   quiet      a library with ten writes a second, a server with one, and an idle node
 
                 The figures cover all threads of the store's processes, and not the server's clients. Bytes
@@ -71,10 +75,7 @@ public final class SpeedCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(
-            names = "--only",
-            paramLabel = "A,B",
-            description = "Workloads: put, get, scan, ycsb, set, mix, cluster, quiet.")
+    @Option(names = "--only", paramLabel = "A,B", description = "Some of the workloads below.")
     private String only = "all";
 
     @Option(

@@ -8,8 +8,9 @@ import java.util.List;
  * @param keys the number of strings, and of the possible members of each type of collection
  * @param load commands that run once for each key, before the first slice
  * @param slice the commands of each slice, in turn
+ * @param pipeline the number of requests that a client sends at once
  */
-record Traffic(int keys, List<Command> load, List<Share> slice) {
+record Traffic(int keys, List<Command> load, List<Share> slice, int clients, int pipeline) {
 
     static final Traffic SET =
             new Traffic(200_000, List.of(), List.of(new Share(Keyspace::set, 64)));
@@ -41,6 +42,25 @@ record Traffic(int keys, List<Command> load, List<Share> slice) {
                     20_000,
                     List.of(),
                     List.of(new Share(Keyspace::set, 4), new Share(Keyspace::get, 4)));
+
+    static final Traffic RANKS =
+            new Traffic(
+                    40_000,
+                    List.of(Keyspace::loadBoard),
+                    List.of(new Share(Keyspace::zincrby, 16), new Share(Keyspace::zrevrank, 16)));
+
+    static final Traffic ONE_READER =
+            new Traffic(
+                    20,
+                    List.of(Keyspace::loadString),
+                    List.of(new Share(Keyspace::get, 250)),
+                    1,
+                    1);
+
+    /** Creates the traffic of four clients with pipelines. */
+    Traffic(int keys, List<Command> load, List<Share> slice) {
+        this(keys, load, slice, 4, Client.PIPELINE);
+    }
 
     /** Makes a client's next request. */
     interface Command {

@@ -12,12 +12,24 @@ enum Workload {
     /** Its workload E. The scans pay for a compaction, which falls into the warm-up. */
     YCSB(8, 40, 50),
 
+    /** The same scans as {@link #SCAN} in a compacted store, where steps take most of the time. */
+    STEP(10, 20, 30),
+
+    /**
+     * Long bursts of puts between a few scans. The cold phase has only one scan before its burst.
+     */
+    BURST(10, 0, 10),
+
     SET(24, 56, 80),
 
     /** A compaction comes about every 90 slices, and costs as much as 7 of them. */
     MIX(15, 45, 180),
 
-    CLUSTER(8, 24, 28);
+    RANKS(10, 30, 40),
+    CLUSTER(8, 24, 28),
+
+    /** The warm-up lasts until most of the code of a read is optimized. */
+    READER(4, 120, 24);
 
     final int coldSlices;
     final int warmUpSlices;
@@ -36,6 +48,10 @@ enum Workload {
             case GET -> new EngineInstance(setup, Step.GET, 20_000);
             case SCAN -> new EngineInstance(setup, Step.SCAN, 2_000);
             case YCSB -> new EngineInstance(setup, Step.SCAN_AND_INSERT, 2_000);
+            case STEP -> new EngineInstance(setup, Step.SCAN, 2_000).compacted();
+            case BURST -> new EngineInstance(setup, Step.PUT, 50_000).withScans();
+            case RANKS -> new ServerInstance(setup, Traffic.RANKS, false);
+            case READER -> new ServerInstance(setup, Traffic.ONE_READER, true);
             case SET -> new ServerInstance(setup, Traffic.SET, false);
             case MIX -> new ServerInstance(setup, Traffic.MIX, false);
             case CLUSTER -> new ServerInstance(setup, Traffic.SET_AND_GET, true);

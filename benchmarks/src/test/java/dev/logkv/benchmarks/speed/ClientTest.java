@@ -14,7 +14,7 @@ class ClientTest {
     @Test
     void check_wrongLastReplyOfAPipeline_throws() throws IOException {
         Client client = answered("+OK\r\n".repeat(Client.PIPELINE - 1) + "$-1\r\n");
-        client.send(Keyspace::set);
+        client.send(Keyspace::set, Client.PIPELINE);
 
         assertThatIOException().isThrownBy(client::check).withMessageContaining("reply to SET");
     }
@@ -23,7 +23,7 @@ class ClientTest {
     void check_aServerThatAnswersNonsense_throwsForEveryCommandOfTheMix() throws IOException {
         for (Traffic.Share share : Traffic.MIX.slice()) {
             Client client = answered("+nonsense\r\n");
-            client.send(share.command());
+            client.send(share.command(), Client.PIPELINE);
 
             assertThatIOException().isThrownBy(client::check).withMessageEndingWith(": nonsense");
         }
