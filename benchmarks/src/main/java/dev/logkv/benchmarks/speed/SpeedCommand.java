@@ -71,7 +71,7 @@ public final class SpeedCommand implements Callable<Integer> {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
     private static final int SECONDS_PER_WORKLOAD = 60;
-    private static final int SECONDS_MAX = 360;
+    private static final int SECONDS_MAX = 600;
 
     @Spec private CommandSpec spec;
 
@@ -83,7 +83,7 @@ public final class SpeedCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description =
                     "Time for pairs; a suspected loss gets 150 more. Default: 60 for each"
-                            + " workload, and at most 360.")
+                            + " workload, and at most 600.")
     private @Nullable Integer seconds;
 
     @Option(
