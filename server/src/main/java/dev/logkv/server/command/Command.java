@@ -28,6 +28,7 @@ public final class Command {
     private final Route route;
     private final Predicate<byte[][]> blockOption;
     private final @Nullable Members members;
+    private final @Nullable Predicate<byte[][]> needsRanks;
     private final Consumer<Call> handler;
     private final Map<String, Command> subcommands = new LinkedHashMap<>();
 
@@ -52,6 +53,7 @@ public final class Command {
         route = row.route;
         blockOption = row.blockOption;
         members = row.members;
+        needsRanks = row.needsRanks;
         isDeferrable = has(Flag.READONLY) && usesOnlyItsCall() && !usesBuckets();
     }
 
@@ -184,6 +186,11 @@ public final class Command {
     /** Returns null unless its requests name the members that it reads. */
     public @Nullable Members members() {
         return members;
+    }
+
+    /** See {@link Row#ranksIf}. */
+    public boolean needsRanks(byte[][] request) {
+        return needsRanks != null && needsRanks.test(request);
     }
 
     public Collection<Command> subcommands() {

@@ -40,8 +40,6 @@ public enum Flag {
 
     /** It is refused while the server is loading, like the commands on stored data. */
     NEEDS_STORE,
-    /** It needs the rank tree of its sorted set, whatever its other arguments are. */
-    NEEDS_RANKS,
     /** Its first argument is the database of its client's later commands. */
     SELECTS_DATABASE,
     /** Sentinel clients find the leader by it, so for them it waits for an election. */

@@ -31,6 +31,7 @@ public final class Row {
     Route route = Route.BY_KEYS;
     Predicate<byte[][]> blockOption = _ -> false;
     @Nullable Members members;
+    @Nullable Predicate<byte[][]> needsRanks;
 
     private final CommandTable table;
 
@@ -150,6 +151,14 @@ public final class Row {
     public Row blocksIf(Predicate<byte[][]> hasOption) {
         flags.add(Flag.BLOCKING);
         blockOption = hasOption;
+        return this;
+    }
+
+    /**
+     * Declares which requests probably need the rank tree of their key, so that it is built first.
+     */
+    public Row ranksIf(Predicate<byte[][]> test) {
+        needsRanks = test;
         return this;
     }
 

@@ -3,7 +3,6 @@ package dev.logkv.server.lane;
 import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Members;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Queued;
@@ -232,7 +231,7 @@ final class Lookups {
         Cell prepared = null;
         for (Need need : needs) {
             Cell entry = need.link().cell();
-            if (need.command().has(Flag.NEEDS_RANKS)
+            if (need.command().needsRanks(need.arguments())
                     && need.keys() != need.first()
                     && entry != prepared
                     && !entry.isOnDisk()) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the ranks of a server, and of a follower of its commits, agree with a plain scan. */
@@ -138,9 +139,14 @@ class RankIndexTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PING", "ZINCRBY z 0 m1"})
-    void firstRank_aloneOrWithinAPipeline_letsOtherClientsWrite(String before) {
-        String middle = leader.list("ZRANGE", "z", 0, -1).get(3000);
+    @CsvSource({
+        "PING, ZRANK z m1500, :3001",
+        "ZINCRBY z 0 m1, ZRANK z m1500, :3001",
+        "ZINCRBY z 0 m1, ZCOUNT z -inf (500, :3001",
+        "ZINCRBY z 0 m1, ZRANGE z -3001 -3001, [m1500]"
+    })
+    void firstRank_aloneOrWithinAPipeline_letsOtherClientsWrite(
+            String before, String query, String reply) {
         var isLoading = new CompletableFuture<Boolean>();
         var mayLoad = new CompletableFuture<Boolean>();
         load =
@@ -152,14 +158,14 @@ class RankIndexTest {
         missInterval = 1000;
 
         try (var other = new RespClient(server.address())) {
-            leader.sendRaw(before + "\r\nZRANK z " + middle + "\r\n").flush();
+            leader.sendRaw(before + "\r\n" + query + "\r\n").flush();
             isLoading.join();
             assertThat(other.run("ZADD z -1 first 5000 last")).isEqualTo(":2");
         } finally {
             mayLoad.complete(true);
         }
 
-        assertThat(leader.read(2).getLast()).isEqualTo(":3001");
+        assertThat(leader.read(2).getLast()).isEqualTo(reply);
     }
 
     @Test

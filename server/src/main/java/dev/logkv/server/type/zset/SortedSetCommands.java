@@ -1,7 +1,6 @@
 package dev.logkv.server.type.zset;
 
 import static dev.logkv.server.command.Flag.FAST;
-import static dev.logkv.server.command.Flag.NEEDS_RANKS;
 import static dev.logkv.server.command.Permission.ANY;
 import static dev.logkv.server.command.Permission.READ;
 import static dev.logkv.server.command.Permission.READ_WRITE;
@@ -81,12 +80,14 @@ public final class SortedSetCommands {
                 .runs(SortedSetCommands::zmscore);
         group.read("zrank", -3, "key member [WITHSCORE]")
                 .key(READ)
-                .ordinary(FAST, NEEDS_RANKS)
+                .ordinary(FAST)
+                .ranksIf(_ -> true)
                 .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> zrank(call, false));
         group.read("zrevrank", -3, "key member [WITHSCORE]")
                 .key(READ)
-                .ordinary(FAST, NEEDS_RANKS)
+                .ordinary(FAST)
+                .ranksIf(_ -> true)
                 .reads(MemberElements.named(2, 2, 1))
                 .runs(call -> zrank(call, true));
         group.read("zrandmember", -2, "key [count [WITHSCORES]]")

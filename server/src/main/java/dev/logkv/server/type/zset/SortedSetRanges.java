@@ -9,8 +9,10 @@ import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.Span;
 import dev.logkv.server.type.member.MemberCommands;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +30,12 @@ final class SortedSetRanges {
         group.read("zrange", -4, "key" + general + " [WITHSCORES]")
                 .key(READ)
                 .ordinary()
+                .ranksIf(SortedSetRanges::startsFarIn)
                 .runs(call -> reply(call, null, false));
         group.read("zrevrange", -4, "key start stop [WITHSCORES]")
                 .key(READ)
                 .ordinary()
+                .ranksIf(SortedSetRanges::startsFarIn)
                 .runs(call -> reply(call, RangeKind.RANK, true));
         group.read("zrangebyscore", -4, "key min max [WITHSCORES]" + LIMIT)
                 .key(READ)
@@ -56,14 +60,17 @@ final class SortedSetRanges {
         group.read("zcount", 4, "key min max")
                 .key(READ)
                 .ordinary(FAST)
+                .ranksIf(_ -> true)
                 .runs(call -> count(call, RangeKind.SCORE));
         group.read("zlexcount", 4, "key min max")
                 .key(READ)
                 .ordinary(FAST)
+                .ranksIf(_ -> true)
                 .runs(call -> count(call, RangeKind.LEX));
         group.write("zremrangebyrank", 4, "key start stop")
                 .key(WRITE)
                 .ordinary()
+                .ranksIf(SortedSetRanges::startsFarIn)
                 .runs(call -> remove(call, RangeKind.RANK));
         group.write("zremrangebyscore", 4, "key min max")
                 .key(WRITE)
@@ -73,6 +80,16 @@ final class SortedSetRanges {
                 .key(WRITE)
                 .ordinary()
                 .runs(call -> remove(call, RangeKind.LEX));
+    }
+
+    /** Returns whether a request is for a range by rank whose start has five characters or more. */
+    private static boolean startsFarIn(byte[][] request) {
+        return request.length > 3
+                && request[2].length >= 5
+                && Arrays.stream(request)
+                        .skip(4)
+                        .map(Text::excerpt)
+                        .noneMatch(option -> option.regionMatches(true, 0, "BY", 0, 2));
     }
 
     private static void reply(Call call, @Nullable RangeKind kind, boolean reversed) {
