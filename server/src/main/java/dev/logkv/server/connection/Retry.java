@@ -47,7 +47,10 @@ public final class Retry {
         countUndone(attemptNanos);
     }
 
-    /** Counts only the time of an undone attempt, which has not waited for the disk. */
+    /**
+     * Adds the time of an undone attempt without counting a park. A wait for a rank tree thus does
+     * not use up the parks that the request has for disk reads.
+     */
     public void countUndone(long attemptNanos) {
         undoneNanos += attemptNanos;
     }

@@ -94,7 +94,10 @@ public final class ResolvedKeys {
         division = pending;
     }
 
-    /** Returns what was passed to {@link #await} in a keyspace, or null. */
+    /**
+     * Returns the build of a rank tree that the request must wait for. Returns null if there is
+     * none, or if these keys were resolved in another keyspace.
+     */
     public Division.@Nullable Pending division(Keyspace used) {
         return belongsTo(used) ? division : null;
     }

@@ -151,7 +151,8 @@ final class Lookups {
             }
         }
         keyspace.overlay().readPlanned();
-        // A follower's turn holds up no one, and its snapshot may have half of a large command.
+        // On a follower, a parked pipeline does not block other clients. Its snapshot may also
+        // hold only a part of a large command, so a new tree could get a wrong size.
         if (!backend.isFollower()) {
             prepareRanks();
         }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * other commands may change it in between. Confined to the lane.
  */
 public final class Division {
-    /** Parks a request until its lane has completed a division. */
+    /**
+     * Thrown by a rank query whose leaf is too large to divide at once. The lane parks the request,
+     * divides the leaf over several rounds, and runs the request again.
+     */
     public static final class Pending extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
 

@@ -61,7 +61,10 @@ final class KeyList {
         return Arrays.copyOfRange(bytes, offset + 1, after(offset));
     }
 
-    /** Adds an absent key (1) or removes a present one (-1). Returns false if it does not fit. */
+    /**
+     * Inserts a key if the change is 1, or removes it if the change is -1. Returns false if the
+     * list has no room for the key; the caller must then discard the list.
+     */
     boolean change(byte[] key, int change) {
         int offset = 0;
         while (precedes(offset, key)) {

@@ -20,7 +20,10 @@ final class Trees {
         this.cache = cache;
     }
 
-    /** Returns the id with which a key of the scores bucket begins. A bound may be shorter. */
+    /**
+     * Returns the set's id, which is the first eight bytes of a key in the scores bucket. A shorter
+     * range bound is padded with zeros.
+     */
     static long idOf(byte[] key) {
         return ByteBuffer.wrap(Arrays.copyOf(key, Long.BYTES)).getLong();
     }

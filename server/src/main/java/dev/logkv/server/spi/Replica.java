@@ -86,7 +86,9 @@ public interface Replica extends Committer {
      */
     record Lead(long epoch, long millis) {}
 
-    /** Learns of the commits that are applied to the store, on the thread that applies them. */
+    /**
+     * A listener that the applying thread calls before it writes a commit to the replica's store.
+     */
     interface Observer {
         /** The changes become the store's next write after a sequence number. */
         void beforeApply(long sequence, List<Effects.Changes> changes);

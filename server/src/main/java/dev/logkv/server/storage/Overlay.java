@@ -35,7 +35,9 @@ public final class Overlay {
 
     /** State outside the overlay that is derived from its data, and is rolled back with it. */
     public interface Journal {
-        /** Returns a number that increases with every change of that state. */
+        /**
+         * Returns the journal's current position, which a savepoint keeps for {@link #rollBackTo}.
+         */
         long position();
 
         void rollBackTo(long position);
