@@ -18,8 +18,10 @@ exit /b 1
 
 :found
 set "jars=%here%..\lib"
+set "parts=%here%..\launcher"
 if not exist "%here%mvnw.cmd" goto run
 set "jars=%here%cli\target\cmd\lib"
+set "parts=%here%launcher"
 pushd "%here%"
 call :build
 set "status=%errorlevel%"
@@ -35,15 +37,9 @@ setlocal DisableDelayedExpansion
 set "_LOGKV_ARGUMENTS=cut"
 set _LOGKV_ARGUMENTS=%* #end
 
-rem The script 'logkv' gives the reasons for these options.
-"%java%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xlog:disable ^
- -Dorg.jline.terminal.provider=ffm -Djdk.tls.rejectClientInitiatedRenegotiation=true ^
- -Dhttp.maxConnections=16 -Djdk.http.auth.tunneling.disabledSchemes= ^
- -Dio.netty.noUnsafe=true -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false ^
- -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled ^
- -Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false ^
- -Dorg.apache.ratis.thirdparty.io.netty.transport.noNative=true ^
- -Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true ^
+rem Every command gets all jars here, and therefore all argument files.
+"%java%" --enable-native-access=ALL-UNNAMED -Xlog:disable ^
+ "@%parts%\common.args" "@%parts%\server.args" "@%parts%\node.args" "@%parts%\storage.args" ^
  %LOGKV_JAVA_OPTIONS% -cp "%jars%\*" dev.logkv.cli.Main
 exit /b %errorlevel%
 

@@ -3,7 +3,7 @@
 # and tests them outside the checkout. When run as root on Debian, it installs the package and removes it at the end.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
+JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv command.XXXXXX")
 installed=
 server=

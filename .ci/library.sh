@@ -4,7 +4,7 @@
 # last commit from a clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-JAVA_HOME=$(sh "$root/.mvn/find-jdk25.sh")
+JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
 export JAVA_HOME
 . "$root/.ci/tools.sh"
 jdk21=$tools/java-21/lib/jvm

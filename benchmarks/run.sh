@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 . .ci/tools.sh
-JAVA_HOME=$(sh .mvn/find-jdk25.sh)
+JAVA_HOME=$(sh launcher/find-jdk25.sh)
 export JAVA_HOME
 
 # Builds a module and its dependencies, without tests or the format check. Prints only errors.

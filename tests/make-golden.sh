@@ -3,7 +3,7 @@
 # checkout, and run with the jars of the release. Files that exist are kept, since a release's files never change.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-JAVA_HOME=$(sh .mvn/find-jdk25.sh)
+JAVA_HOME=$(sh launcher/find-jdk25.sh)
 export JAVA_HOME
 release=$(cat tests/last-release)
 work=$(mktemp -d)

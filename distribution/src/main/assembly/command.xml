@@ -9,30 +9,15 @@
             <fileMode>0755</fileMode>
         </file>
         <file>
-            <source>src/launcher/installation.sh</source>
+            <source>${maven.multiModuleProjectDirectory}/launcher/installation.sh</source>
             <outputDirectory>launcher</outputDirectory>
             <filtered>true</filtered>
             <fileMode>0644</fileMode>
         </file>
         <file>
-            <source>${maven.multiModuleProjectDirectory}/.mvn/find-jdk25.sh</source>
+            <source>${maven.multiModuleProjectDirectory}/launcher/find-jdk25.sh</source>
             <outputDirectory>launcher</outputDirectory>
             <fileMode>0755</fileMode>
-        </file>
-        <file>
-            <source>${maven.multiModuleProjectDirectory}/.mvn/utf8-locale.sh</source>
-            <outputDirectory>launcher</outputDirectory>
-            <fileMode>0644</fileMode>
-        </file>
-        <file>
-            <source>${maven.multiModuleProjectDirectory}/.mvn/jit-commands</source>
-            <outputDirectory>launcher</outputDirectory>
-            <fileMode>0644</fileMode>
-        </file>
-        <file>
-            <source>${maven.multiModuleProjectDirectory}/.mvn/jit-directives</source>
-            <outputDirectory>launcher</outputDirectory>
-            <fileMode>0644</fileMode>
         </file>
         <file>
             <source>${project.build.directory}/system/logkv.1</source>
@@ -54,6 +39,17 @@
         </file>
     </files>
     <fileSets>
+        <fileSet>
+            <directory>${maven.multiModuleProjectDirectory}/launcher</directory>
+            <outputDirectory>launcher</outputDirectory>
+            <includes>
+                <include>*.args</include>
+                <include>jit-*</include>
+                <include>utf8-locale.sh</include>
+            </includes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
         <fileSet>
             <directory>src/systemd</directory>
             <outputDirectory>share/systemd</outputDirectory>

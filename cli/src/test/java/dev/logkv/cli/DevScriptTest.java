@@ -50,7 +50,7 @@ class DevScriptTest {
         for (String script : List.of("dev", ".mvn/fast-build.sh", ".ci/tools.sh")) {
             create(script, Files.readString(ROOT.resolve(script)));
         }
-        create(".mvn/find-jdk25.sh", "echo /jdk");
+        create("launcher/find-jdk25.sh", "echo /jdk");
         create(".ci/suites.ini", SUITES);
         create(".gitignore", "target/");
         installMaven("echo \"maven $*\"");

@@ -35,7 +35,7 @@ class InstalledLauncherTest {
         Path root = FindJdkTest.root();
         installation = temp.toRealPath().resolve("an installation");
         launcher = installation.resolve("bin/logkv");
-        Path parts = Files.createDirectories(installation.resolve("launcher"));
+        Path parts = LauncherTest.copyLauncherFiles(installation);
         Files.createDirectories(installation.resolve("bin"));
         Path lib = Files.createDirectories(installation.resolve("lib"));
         Files.createFile(lib.resolve("logkv-1.0.jar"));
@@ -46,9 +46,7 @@ class InstalledLauncherTest {
                 Files.readString(root.resolve("logkv"))
                         .replace("/proc/self/", "./")
                         .replace("/sys/fs/cgroup", "./groups"));
-        Files.copy(root.resolve(".mvn/find-jdk25.sh"), parts.resolve("find-jdk25.sh"));
-        Files.copy(root.resolve(".mvn/utf8-locale.sh"), parts.resolve("utf8-locale.sh"));
-        String layout = Files.readString(root.resolve("distribution/src/launcher/installation.sh"));
+        String layout = Files.readString(root.resolve("launcher/installation.sh"));
         Files.writeString(
                 parts.resolve("installation.sh"), layout.replace("${project.version}", "1.0"));
 

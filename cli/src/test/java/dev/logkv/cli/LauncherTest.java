@@ -66,10 +66,8 @@ class LauncherTest {
         Path given = Path.of(System.getProperty("logkv.root", ".."));
         Files.createDirectories(checkout.resolve(".mvn"));
         Files.copy(given.resolve("logkv"), checkout.resolve("logkv"));
-        for (String part :
-                List.of(".mvn/checkout.sh", ".mvn/fast-build.sh", ".mvn/utf8-locale.sh")) {
-            Files.copy(given.resolve(part), checkout.resolve(part));
-        }
+        Files.copy(given.resolve(".mvn/fast-build.sh"), checkout.resolve(".mvn/fast-build.sh"));
+        copyLauncherFiles(checkout);
         for (String jar : JARS) {
             create(checkout.resolve(jar), "");
         }
@@ -83,6 +81,17 @@ class LauncherTest {
             create(checkout.resolve(stamp), "");
         }
         installJdk("jdk");
+    }
+
+    /** Copies the directory {@code launcher} into a directory, and returns the copy. */
+    static Path copyLauncherFiles(Path parent) throws IOException {
+        Path copy = Files.createDirectories(parent.resolve("launcher"));
+        try (Stream<Path> files = Files.list(FindJdkTest.root().resolve("launcher"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        return copy;
     }
 
     @Test
@@ -106,7 +115,7 @@ class LauncherTest {
             assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
             assertThat(arguments)
                     .contains("-Dio.netty.noUnsafe=true", "-XX:+UseSerialGC", "-Xmn32m")
-                    .contains("-XX:CompileCommandFile=" + checkout.resolve(".mvn/jit-commands"))
+                    .contains("-XX:CompileCommandFile=" + checkout.resolve("launcher/jit-commands"))
                     .doesNotContain("-XX:TieredStopAtLevel=1");
         }
     }
@@ -288,7 +297,7 @@ class LauncherTest {
         installJdk("older");
         installJdk("jdk");
         Path link = Files.createSymbolicLink(temp.resolve("current"), temp.resolve("jdk"));
-        Files.writeString(checkout.resolve(".mvn/find-jdk25.sh"), "echo '" + link + "'\n");
+        Files.writeString(checkout.resolve("launcher/find-jdk25.sh"), "echo '" + link + "'\n");
         assertThat(run(Map.of())).startsWith("jdk");
 
         Files.delete(link);
@@ -317,7 +326,7 @@ class LauncherTest {
                                 + name
                                 + " \"$LC_ALL\" \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(checkout.resolve(".mvn/find-jdk25.sh"), "echo '" + home + "'\n");
+        Files.writeString(checkout.resolve("launcher/find-jdk25.sh"), "echo '" + home + "'\n");
     }
 
     /** Returns the lines that the JVM prints. */

@@ -17,7 +17,7 @@ class JitDirectivesTest {
     @Test
     void add_theLaunchersFileAtAPathWithASpace_reachesTheCompiler(@TempDir Path directory)
             throws Exception {
-        Path file = Path.of(System.getProperty("logkv.root", ".."), ".mvn", "jit-directives");
+        Path file = Path.of(System.getProperty("logkv.root", ".."), "launcher", "jit-directives");
         try {
             JitDirectives.add(Files.copy(file, directory.resolve("my directives")));
 
@@ -30,7 +30,7 @@ class JitDirectivesTest {
 
     @Test
     void exemptMethods_areThoseWithLateThresholds() throws Exception {
-        Path files = Path.of(System.getProperty("logkv.root", ".."), ".mvn");
+        Path files = Path.of(System.getProperty("logkv.root", ".."), "launcher");
         List<String> expected =
                 Files.readAllLines(files.resolve("jit-directives")).stream()
                         .takeWhile(line -> !line.contains("Exclude"))

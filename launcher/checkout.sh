@@ -2,7 +2,7 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # variables are shared with the launcher
 
 root=$here
-parts=$root/.mvn
+parts=$root/launcher
 program=javac
 output=target/launcher # each module's build directory
 state=$root/cli/target
@@ -106,7 +106,7 @@ build() {
 
 # Tests are left to 'verify'. The last line reports success, which a pipe would lose.
 package() (
-    cd "$root" && . "$parts/fast-build.sh" &&
+    cd "$root" && . ./.mvn/fast-build.sh &&
         fast_maven "$output" -Dmaven.test.skip=true -Dtestkit.skip=true "-Dlogkv.launcher=$extent" \
             -pl cli -am package && printf '\nlogkv: packaged\n'
 )
